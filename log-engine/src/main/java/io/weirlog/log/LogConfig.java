@@ -34,6 +34,7 @@ import java.util.OptionalLong;
 /// @param timestampType `message.timestamp.type`
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
 ///     retention nor compaction takes anything away
+/// @param held whether a recovery of the cluster suspends retention and compaction
 /// @param localRetention present if the topic is tiered. It then replaces the other retention, which applies to the
 ///     archive
 public record LogConfig(
@@ -60,6 +61,7 @@ public record LogConfig(
         Durability durability,
         TimestampType timestampType,
         boolean importing,
+        boolean held,
         Optional<LocalRetention> localRetention) {
     private static final LogConfig DEFAULTS = new Builder().build();
 
@@ -78,6 +80,11 @@ public record LogConfig(
     /// Those of imported batches: their size, keys and times were judged where they come from.
     public BatchLimits importLimits() {
         return new BatchLimits(Integer.MAX_VALUE, decompressedBytesMax, false, true);
+    }
+
+    /// Whether neither retention nor compaction may remove a record now.
+    public boolean keepsAll() {
+        return importing || held;
     }
 
     /// Whether the log stamps the time of the append on its batches.
@@ -123,6 +130,7 @@ public record LogConfig(
         private Durability durability = TopicDefaults.DURABILITY;
         private TimestampType timestampType = TimestampType.CREATE_TIME;
         private boolean importing;
+        private boolean held;
         private Optional<LocalRetention> localRetention = Optional.empty();
 
         private Builder() {}
@@ -242,6 +250,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder held(boolean value) {
+            held = value;
+            return this;
+        }
+
         public Builder localRetention(Optional<LocalRetention> value) {
             localRetention = value;
             return this;
@@ -272,6 +285,7 @@ public record LogConfig(
                     durability,
                     timestampType,
                     importing,
+                    held,
                     localRetention);
         }
     }

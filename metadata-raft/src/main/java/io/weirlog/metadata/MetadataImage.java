@@ -16,6 +16,8 @@ import io.weirlog.metadata.core.StopCheck;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.Collection;
@@ -42,10 +44,32 @@ public final class MetadataImage {
         return new MetadataImage(state);
     }
 
-    /// The log index of the last command that this image includes; 0 before the first. A reply with an index is
+    /// The index of the last command that this image includes; 0 before the first. A reply with an index is
     /// visible in every image of at least that index.
     public long index() {
         return state.index();
+    }
+
+    public History history() {
+        return state.history();
+    }
+
+    /// Empty below the feature level that gives the history an identity.
+    public Optional<HistoryPosition> position() {
+        var eras = history().eras();
+        return eras.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new HistoryPosition(history().origin(), eras.getLast().id(), index()));
+    }
+
+    public History.Relation relationTo(HistoryPosition position) {
+        return history().relationTo(position, index());
+    }
+
+    /// Whether a recovery is open, so that nothing may be deleted (M6).
+    public boolean isRecovering() {
+        return history().recovery().open();
     }
 
     public Optional<TopicImage> topic(String name) {
@@ -58,6 +82,15 @@ public final class MetadataImage {
 
     public Optional<PartitionImage> partition(TopicPartition partition) {
         return topic(partition.topicId()).flatMap(topic -> topic.partition(partition.partition()));
+    }
+
+    /// Visits all partitions, in the order of their topics' names.
+    public List<TopicPartition> partitions(Predicate<PartitionImage> condition) {
+        return topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(condition)
+                        .map(partition -> new TopicPartition(topic.id(), partition.partition())))
+                .toList();
     }
 
     public Optional<ArchiveHead> archiveHead(TopicPartition partition) {

@@ -10,6 +10,7 @@ import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DiskThreads;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.StorageFailures;
+import io.weirlog.replication.directory.StoredLogs;
 import io.weirlog.replication.partition.KnownWatermarks;
 import io.weirlog.replication.partition.PartitionHost;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,7 @@ final class LogDisposal {
     private final DataDirectories directories;
     private final KnownWatermarks watermarks;
     private final KeptTails tails;
+    private final StoredLogs stored;
     private final LogDirectoryQueue turns;
     private final DiskThreads threads;
     private final LogCleaner cleaner;
@@ -39,6 +42,7 @@ final class LogDisposal {
         this.directories = disks.directories;
         this.watermarks = disks.watermarks;
         this.tails = disks.tails;
+        this.stored = disks.stored();
         this.turns = turns;
         this.threads = threads;
         this.cleaner = cleaner;
@@ -70,17 +74,19 @@ final class LogDisposal {
     /// Goes by the topic id in each directory: another topic may have its name by now (M4).
     void deleteLeftOver(Set<TopicId> deleted) {
         deleteTails(deleted);
-        for (var directory : directories.partitions()) {
-            try {
-                if (PartitionIdentity.topicIdIn(storage, directory)
-                        .filter(deleted::contains)
-                        .isPresent()) {
-                    deleteClosed(directory);
-                    LOG.info("{} is deleted: its topic was deleted while this broker was away", directory);
-                }
-            } catch (IOException e) {
-                LOG.warn("{} is kept, although its topic may have been deleted", directory, e);
+        directories.partitions().forEach(directory -> deleteIfOf(deleted, directory));
+    }
+
+    private void deleteIfOf(Set<TopicId> deleted, Path directory) {
+        try {
+            if (PartitionIdentity.topicIdIn(storage, directory)
+                    .filter(deleted::contains)
+                    .isPresent()) {
+                deleteClosed(directory);
+                LOG.info("{} is deleted, because its topic was", directory);
             }
+        } catch (IOException e) {
+            LOG.warn("{} is kept, although its topic may have been deleted", directory, e);
         }
     }
 
@@ -91,6 +97,28 @@ final class LogDisposal {
             if (!copies.isEmpty()) {
                 deleteLater(root.resolve(KeptTails.FOLDER), () -> copies.forEach(tails::delete));
             }
+        }
+    }
+
+    void deleteRemoved(Set<String> expected, Predicate<StoredLogs.Log> isRemoved) {
+        for (var directory : directories.partitions()) {
+            try {
+                if (!expected.contains(String.valueOf(directory.getFileName()))
+                        && stored.read(directory).filter(isRemoved).isPresent()) {
+                    deleteClosed(directory);
+                    LOG.info("{} is deleted: its replica was removed while this broker was away", directory);
+                }
+            } catch (IOException e) {
+                LOG.warn("{} is kept, although its replica may have been removed", directory, e);
+            }
+        }
+    }
+
+    void deleteStrays(Set<TopicId> deleted) {
+        for (var root : directories.online()) {
+            deleteLater(
+                    root.resolve(KeptTails.FOLDER),
+                    () -> stored.strays(root).forEach(stray -> deleteIfOf(deleted, stray)));
         }
     }
 

@@ -4,6 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DirectoryGenerations;
 import io.weirlog.replication.directory.DirectoryReports;
+import io.weirlog.replication.directory.HistoryMarks;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.ReassignmentThrottle;
@@ -39,6 +40,7 @@ final class PeriodicTasks {
     private final FollowerStreams followers;
     private final DirectoryGenerations generations;
     private final DirectoryReports reports;
+    private final HistoryMarks marks;
     private volatile OptionalLong moveRate = OptionalLong.empty();
     /// Null until the rate is limited for the first time.
     private @Nullable ReassignmentThrottle throttle;
@@ -58,6 +60,7 @@ final class PeriodicTasks {
         this.failures = disks.failures;
         this.services = services;
         this.followers = followers;
+        this.marks = disks.marks();
         this.reports = disks.reports();
         this.generations = disks.generations();
     }
@@ -69,6 +72,7 @@ final class PeriodicTasks {
             // Each by itself: others must not wait for a disk that gives no answer.
             var timer = execution.timer();
             noting.add(timer);
+            marks.useTimer(folder, timer);
             timer.every(config.watermarkCheckpointInterval().toMillis(), "watermark-checkpoint", () -> {
                 noteWatermarks(folder);
                 directories.measureStrays(folder);
@@ -114,6 +118,7 @@ final class PeriodicTasks {
 
     private void noteWatermarks(Path folder) {
         directories.uncertain().forgetUnneeded();
+        marks.store(folder);
         try {
             Map<TopicPartition, Supplier<PartitionView>> views = new HashMap<>();
             hosted.all().forEach(host -> views.put(host.assignment().id(), host::view));

@@ -5,6 +5,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.directory.DataDirectories;
+import io.weirlog.replication.directory.StoredLogs;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.partition.HostServices;
 import io.weirlog.replication.partition.PartitionAssignment;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Starts and stops hosting partitions as the metadata say. Changes come from one thread, in the order of the metadata.
 public final class ReplicaAssignments {
@@ -74,6 +76,24 @@ public final class ReplicaAssignments {
         if (!deleted.isEmpty()) {
             disposal.deleteLeftOver(deleted);
         }
+    }
+
+    /// Deletes the logs that are not in `expected` and whose removal the metadata record. For the time before
+    /// [#quarantineUnexpected].
+    public void deleteRemoved(Set<String> expected, Predicate<StoredLogs.Log> isRemoved) {
+        disposal.deleteRemoved(expected, isRemoved);
+    }
+
+    /// Deletes the stray directories of deleted topics, in the background.
+    public void deleteStrays(Set<TopicId> deleted) {
+        if (!deleted.isEmpty()) {
+            disposal.deleteStrays(deleted);
+        }
+    }
+
+    /// Stops hosting a partition, and puts its log aside unless it is empty. Every record counts as overruled.
+    public void keepAside(TopicPartition id) {
+        delete(id, Optional.of(new LeaderEpoch(Integer.MAX_VALUE)));
     }
 
     /// Puts aside the directories of partitions that are not in `expected` (by display name), for an operator to

@@ -9,8 +9,10 @@ import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DirectoryGenerations;
 import io.weirlog.replication.directory.DirectoryReports;
 import io.weirlog.replication.directory.FailedSyncs;
+import io.weirlog.replication.directory.HistoryMarks;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.StorageFailures;
+import io.weirlog.replication.directory.StoredLogs;
 import io.weirlog.replication.directory.WatchedSyncs;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
@@ -48,6 +50,7 @@ public final class ReplicaDisks {
     final KeptTails tails;
     private final DirectoryGenerations generations;
     private final DirectoryReports reports;
+    private final HistoryMarks marks;
     private final ReplicaManagerConfig config;
 
     /// @param hosts all partitions of the broker, at any time
@@ -68,6 +71,7 @@ public final class ReplicaDisks {
         this.watermarks = KnownWatermarks.read(storage, directories);
         this.failures = new DirectoryFailures(directories, hosts, clock::wallMillis, allGone);
         this.generations = new DirectoryGenerations(storage, directories, failures::failed);
+        this.marks = new HistoryMarks(storage, directories, failures::failed);
         this.reports = new DirectoryReports(() -> foldersOf(hosts));
         this.syncer = SyncScheduler.of(storage, directories.online(), config.sync(), execution, clock::nanoTime);
         this.logStorage = new GroupedSyncs(storage, directories.online(), config.sync());
@@ -162,6 +166,14 @@ public final class ReplicaDisks {
     /// @param bootId names the run of the machine's kernel
     public UUID pageCacheId(UUID bootId) {
         return failedSyncs.pageCacheId(bootId);
+    }
+
+    public HistoryMarks marks() {
+        return marks;
+    }
+
+    public StoredLogs stored() {
+        return new StoredLogs(storage, directories);
     }
 
     public DirectoryReports reports() {

@@ -75,7 +75,7 @@ final class BugPatches {
             case SOUND_DIRECTORY_DISTRUSTED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.DirectoryRules", "isSound", false));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
-                List.of(new Patch.Skip("io.weirlog.server.partition.BrokerMetadataPublisher", "letGo"));
+                List.of(new Patch.Skip("io.weirlog.server.partition.FormerLogs", "afterSnapshot"));
             case CRASHED_REPLICAS_LEAVE ->
                 // Either of the two that came since would do against most crashes.
                 List.of(

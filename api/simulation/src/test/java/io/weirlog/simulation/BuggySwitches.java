@@ -59,7 +59,8 @@ final class BuggySwitches extends SimSwitches {
                 after.eligibleLeaderReplicas(),
                 after.reassignment(),
                 after.cleanSince(),
-                after.lostPower());
+                after.lostPower(),
+                after.review());
         return new MetadataEvent.PartitionChanged(id, name, image, Optional.empty());
     }
 

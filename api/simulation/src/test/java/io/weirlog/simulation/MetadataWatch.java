@@ -24,6 +24,8 @@ final class MetadataWatch {
     }
 
     void committed(MetadataState state, List<MetadataEvent> events) {
+        ClusterOracle.check(
+                !state.history().hasHadRecovery(), "M5: a recovery opens, but the metadata never went back");
         cluster.archive.ifPresent(archive -> archive.oracle.committed(state));
         for (var event : events) {
             if (event instanceof MetadataEvent.PartitionsCreated(var topic, var _, var added)

@@ -18,6 +18,9 @@ import io.weirlog.server.controller.LogElector;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.recovery.EraGate;
+import io.weirlog.server.recovery.LogReviewer;
+import io.weirlog.server.status.LogProbes;
 import io.weirlog.server.status.LogReports;
 import io.weirlog.server.tls.NodeTls;
 import java.nio.ByteBuffer;
@@ -51,10 +54,13 @@ final class SimControllerTasks extends SimHost {
         var _ = config.follow(feed);
         var _ = new InternalTopicMaintenance(role, this::submit, feed, TOPIC_CHECK_INTERVAL);
         var _ = new Rebalancer(role, this::submitBalancing, feed, brokers, config);
+        Supplier<MetadataImage> latest = () -> MetadataImage.of(cluster.metadata.latest());
+        var probes = new LogProbes(identity, new BrokerFanOut(identity, connections, this::spawn));
+        var _ = new LogReviewer(role, new EraGate(role, this::submit, latest), latest, probes);
         var logs = new LogReports(identity, connections, this::spawn);
         elector = Optional.of(new LogElector(
                 cluster.plan.sessionMillis(),
-                () -> MetadataImage.of(cluster.metadata.latest()),
+                latest,
                 (broker, ids, waitMax) -> logs.of(
                         broker,
                         ids.stream().filter(cluster.comparisons::isReported).toList(),

@@ -332,7 +332,20 @@ final class SimLife extends SimHost {
         });
     }
 
+    private boolean reportsLogs(BrokerEpoch registered) {
+        try {
+            return broker().recovery().reportAtStart(registered);
+        } catch (IOException | NodeStartException e) {
+            throw new ClusterOracle.Violation("n" + number() + " cannot report its logs: " + e);
+        }
+    }
+
     private void registered(BrokerEpoch registered, long index) {
+        // The feed lacks the registration only if a bug of the bank is in force.
+        if (feed.image().index() >= index && !reportsLogs(registered)) {
+            after(100_000, () -> spawn(() -> registered(registered, index)));
+            return;
+        }
         epoch = registered;
         registeredIndex = index;
         node.registered(registered);

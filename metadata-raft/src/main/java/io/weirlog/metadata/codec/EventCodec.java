@@ -56,6 +56,7 @@ public final class EventCodec {
                 record.setDirectoriesAssigned(DirectoryCodec.encoded(broker, version, changes));
             case MetadataEvent.GenerationsChanged(var broker, var generations) ->
                 record.setGenerationsChanged(GenerationCodec.encoded(broker, generations));
+            case MetadataEvent.HistoryChanged(var history) -> record.setHistoryChanged(HistoryCodec.encoded(history));
             case MetadataEvent.RebalanceChanged(var rebalance) ->
                 record.setRebalanceChanged(RebalanceCodec.encoded(rebalance));
             case MetadataEvent.ArchiveHeadChanged(var partition, var head) ->
@@ -98,6 +99,7 @@ public final class EventCodec {
             case SETTINGS_CHANGED -> SettingCodec.decoded(record.getSettingsChanged());
             case DIRECTORIES_ASSIGNED -> DirectoryCodec.decoded(record.getDirectoriesAssigned());
             case GENERATIONS_CHANGED -> GenerationCodec.decoded(record.getGenerationsChanged());
+            case HISTORY_CHANGED -> new MetadataEvent.HistoryChanged(HistoryCodec.decoded(record.getHistoryChanged()));
             case REBALANCE_CHANGED ->
                 new MetadataEvent.RebalanceChanged(RebalanceCodec.decoded(record.getRebalanceChanged()));
             case ARCHIVE_HEAD_CHANGED -> ArchiveCodec.event(record.getArchiveHeadChanged());

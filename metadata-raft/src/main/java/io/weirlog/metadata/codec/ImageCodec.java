@@ -7,6 +7,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
@@ -116,6 +117,9 @@ final class ImageCodec {
                 .addAllLostPower(Fields.numbers(partition.lostPower()))
                 .addAllEligibleLeaderReplicas(Fields.numbers(partition.eligibleLeaderReplicas()));
         partition.leader().ifPresent(leader -> record.setLeader(leader.value()));
+        if (!partition.review().equals(PartitionReview.NONE)) {
+            record.setReview(HistoryCodec.encoded(partition.review()));
+        }
         partition.cleanSince().ifPresent(epoch -> record.setCleanSinceEpoch(epoch.value()));
         partition
                 .reassignment()
@@ -143,7 +147,8 @@ final class ImageCodec {
                     record.hasCleanSinceEpoch()
                             ? Optional.of(new LeaderEpoch(record.getCleanSinceEpoch()))
                             : Optional.empty(),
-                    Fields.brokers(record.getLostPowerList()));
+                    Fields.brokers(record.getLostPowerList()),
+                    record.hasReview() ? HistoryCodec.decoded(record.getReview()) : PartitionReview.NONE);
         } catch (InvariantViolation e) {
             throw new MalformedRecordException("an inconsistent partition", e);
         }

@@ -8,6 +8,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RequestLog;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.History;
 import io.weirlog.storage.v1.AnswerRecord;
 import io.weirlog.storage.v1.SnapshotRecord;
 import java.nio.ByteBuffer;
@@ -99,6 +100,9 @@ public final class SnapshotCodec {
                 .forEach((broker, known) -> record.addReplicaDirectories(DirectoryCodec.encoded(broker, known)));
         state.topics().deleted().forEach(id -> record.addDeletedTopics(Fields.bytes(id.value())));
         state.rebalance().map(RebalanceCodec::encoded).ifPresent(record::setRebalance);
+        if (!state.history().equals(History.NONE)) {
+            record.setHistory(HistoryCodec.encoded(state.history()));
+        }
         ArchiveCodec.addTable(state.archives(), record);
         var access = state.access();
         access.users().forEach(user -> record.addUsers(AccessRecords.record(user)));
@@ -138,6 +142,7 @@ public final class SnapshotCodec {
         if (record.hasRebalance()) {
             events.add(new MetadataEvent.RebalanceChanged(RebalanceCodec.decoded(record.getRebalance())));
         }
+        events.add(new MetadataEvent.HistoryChanged(HistoryCodec.decoded(record.getHistory())));
         addAccess(record, events);
         var answers = new ArrayList<RequestLog.Answer>(record.getAnswersCount());
         for (var answer : record.getAnswersList()) {

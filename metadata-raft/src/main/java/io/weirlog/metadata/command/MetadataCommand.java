@@ -219,6 +219,9 @@ public sealed interface MetadataCommand {
     /// Changes the heads of the archive or its folders, or restores a topic from it.
     record AlterArchive(RequestId requestId, ArchiveRequest request) implements MetadataCommand {}
 
+    /// Begins an era of the history, or opens, advances or ends a recovery.
+    record AlterHistory(RequestId requestId, HistoryRequest request) implements MetadataCommand {}
+
     /// Gives a broker a block of `MetadataLimits.PRODUCER_ID_BLOCK_IDS` producer ids that nobody else has.
     record AllocateProducerIds(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 

@@ -7,6 +7,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
+import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.SettingImage;
@@ -71,6 +72,8 @@ public sealed interface MetadataEvent {
             added = List.copyOf(added);
         }
     }
+
+    record HistoryChanged(History history) implements MetadataEvent {}
 
     record RebalanceChanged(RebalanceImage rebalance) implements MetadataEvent {}
 

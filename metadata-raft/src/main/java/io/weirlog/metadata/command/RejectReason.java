@@ -65,5 +65,7 @@ public enum RejectReason {
     /// The partition's leader epoch or head has changed, or its topic is no longer archived.
     STALE_ARCHIVE_HEAD,
     /// The request contradicts the state of the archive.
-    INVALID_ARCHIVE
+    INVALID_ARCHIVE,
+    /// The request contradicts the state of the recovery.
+    INVALID_RECOVERY
 }

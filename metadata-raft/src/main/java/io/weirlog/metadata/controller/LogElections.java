@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /// Decides when the active controller compares the logs of a partition, and what it proposes then (ADR 38).
 ///
@@ -86,7 +85,7 @@ public final class LogElections {
         var epoch = image.broker(id).orElseThrow().epoch();
         var hold = holds.get(id);
         if (hold == null || !hold.epoch().equals(epoch)) {
-            var open = partitions(image, each -> each.replicas().size() > 1 && LogChoice.isComplete(each, id));
+            var open = image.partitions(each -> each.replicas().size() > 1 && LogChoice.isComplete(each, id));
             hold = new Hold(epoch, nowMillis + waitMillis, new TreeSet<>(open));
             holds.put(id, hold);
         }
@@ -154,6 +153,7 @@ public final class LogElections {
             scannedIndex = image.index();
             var found = new HashMap<TopicPartition, Long>();
             image.state().topics().leaderless().stream()
+                    .filter(id -> !image.partition(id).orElseThrow().review().isPending())
                     .filter(id -> isBackFromPowerFailure(image, id) || hasConsent(image, id))
                     .forEach(id -> found.put(id, leaderless.getOrDefault(id, nowMillis + waitMillis)));
             leaderless = found;
@@ -161,14 +161,6 @@ public final class LogElections {
         var due = new TreeSet<>(leaderless.keySet());
         holds.values().forEach(hold -> due.addAll(hold.open()));
         queue.addAll(due);
-    }
-
-    private static List<TopicPartition> partitions(MetadataImage image, Predicate<PartitionImage> condition) {
-        return image.topics().stream()
-                .flatMap(topic -> topic.partitions().stream()
-                        .filter(condition)
-                        .map(partition -> new TopicPartition(topic.id(), partition.partition())))
-                .toList();
     }
 
     private List<BrokerId> running(MetadataImage image, PartitionImage partition) {

@@ -55,7 +55,7 @@ public record LogEnd(BrokerId broker, long startOffset, long endOffset, long syn
     }
 
     /// Up to where both hold the same: the end of the latest epoch that wrote both, in the shorter of the two (R1).
-    private long commonEnd(LogEnd other) {
+    long commonEnd(LogEnd other) {
         for (var own : epochs) {
             for (var its : other.epochs) {
                 if (own.epoch() == its.epoch()) {

@@ -61,6 +61,10 @@ public final class RecentChanges {
         return Math.max(1, led.size());
     }
 
+    public MetadataImage newest() {
+        return newest;
+    }
+
     /// For a follower that has everything up to `known`.
     public Next next(long known) {
         // A controller that is behind its follower has nothing for it until it has caught up.

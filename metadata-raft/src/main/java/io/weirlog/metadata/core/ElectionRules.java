@@ -59,7 +59,8 @@ final class ElectionRules {
                 && state.topics()
                         .byId(id.topicId())
                         .flatMap(topic -> topic.partition(id.partition()))
-                        .filter(partition -> partition.partitionEpoch() != comparedAt)
+                        .filter(partition -> partition.partitionEpoch() != comparedAt
+                                || partition.review().isPending())
                         .isPresent();
     }
 
@@ -98,7 +99,12 @@ final class ElectionRules {
         if (partition.leader().isPresent()) {
             return Result.unchanged(ElectionResult.LEADS_ALREADY);
         }
-        var event = PartitionChange.uncleanElection(state, topic, candidate).of(partition);
+        var event = switch (partition.review().stage()) {
+            case SERVING ->
+                PartitionChange.uncleanElection(state, topic, candidate).of(partition);
+            case COLLECTING, STOPPED -> candidate.flatMap(new ReviewChange(state, topic, partition)::chosen);
+            case CONFLICT -> Optional.<MetadataEvent.PartitionChanged>empty();
+        };
         return event.isPresent()
                 ? new Result(event, ElectionResult.ELECTED)
                 : Result.unchanged(ElectionResult.NOT_AVAILABLE);

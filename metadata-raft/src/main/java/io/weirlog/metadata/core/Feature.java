@@ -87,6 +87,9 @@ public enum Feature {
     REPLICA_DIRECTORIES(
             4, "A broker that returns without one of its disks stays trusted with the replicas on the others."),
 
+    /// The metadata have a history with an identity, and recover when they went back (M5, M6).
+    HISTORY(4, "Metadata that went back are noticed: ids and epochs do not repeat, and the brokers' logs are adopted."),
+
     /// The metadata keep the ids of the topics that were deleted last (M3).
     DELETED_TOPICS_ARE_REMEMBERED(
             3, "A broker that was away when a topic was deleted deletes the topic's logs when it returns."),

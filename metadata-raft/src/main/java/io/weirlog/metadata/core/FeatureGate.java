@@ -71,6 +71,7 @@ public final class FeatureGate {
                     AlterReassignments _,
                     AlterRebalance _,
                     AlterArchive _,
+                    MetadataCommand.AlterHistory _,
                     AllocateProducerIds _,
                     DeleteTopic _,
                     DeleteTopics _,
@@ -120,6 +121,7 @@ public final class FeatureGate {
                     FinalizeFeatureLevel _,
                     CheckState _ -> FeatureRange.FIRST_LEVEL;
             case FenceBrokers _ -> 2;
+            case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
             case AlterArchive _ -> Feature.ARCHIVE.since();
             case AlterRebalance _ -> Feature.REBALANCING.since();
             case AlterAccess alter -> feature(alter.request()).since();

@@ -26,7 +26,7 @@ final class FeatureRules {
         state.controllers()
                 .values()
                 .forEach(controller -> check("controller " + controller.id(), controller.features(), level, problems));
-        return problems.rejection().map(Decision::reject).orElseGet(() -> finalized(state, level));
+        return problems.rejection().map(Decision::reject).orElseGet(() -> finalized(state, command));
     }
 
     private static void check(String node, FeatureRange features, int level, CommandProblems problems) {
@@ -40,8 +40,15 @@ final class FeatureRules {
         }
     }
 
-    private static Decision finalized(MetadataState state, int level) {
+    private static Decision finalized(MetadataState state, FinalizeFeatureLevel command) {
+        int level = command.level();
         var reply = new MetadataReply.Done(state.index());
+        if (Feature.HISTORY.isIn(level) && !state.has(Feature.HISTORY)) {
+            var history = state.history().with(HistoryRules.era(command.requestId(), state.index() - 1), 0);
+            return new Decision(
+                    List.of(new MetadataEvent.FeatureLevelFinalized(level), new MetadataEvent.HistoryChanged(history)),
+                    reply);
+        }
         return level == state.featureLevel()
                 ? new Decision(List.of(), reply)
                 : new Decision(List.of(new MetadataEvent.FeatureLevelFinalized(level)), reply);

@@ -22,7 +22,7 @@ import java.util.List;
 public final class MetadataMachine {
     private MetadataMachine() {}
 
-    /// @param index the log index of `command`, above that of `state`
+    /// @param index of `command`, above that of `state`: see [MetadataState#indexOf]
     public static Applied apply(MetadataState state, long index, MetadataCommand command) {
         var current = state.advancedTo(index);
         var earlier = current.requests().find(command.requestId());
@@ -30,9 +30,13 @@ public final class MetadataMachine {
             return new Applied(current, List.of(), earlier.get().to(command));
         }
         var refusal = FeatureGate.refusalOfCommand(current.featureLevel(), command);
-        var decision = refusal.isPresent() ? Decision.reject(refusal.get()) : decide(current, command);
+        var decision = refusal.isPresent() ? Decision.reject(refusal.get()) : decide(current, command, state.index());
         for (var event : decision.events()) {
             current = current.evolve(event);
+        }
+        long skipped = current.history().skipped() - state.history().skipped();
+        if (skipped > 0) {
+            current = current.advancedTo(index + skipped);
         }
         boolean kept = !(command instanceof MetadataCommand.RecordGeneration)
                 && !(command instanceof MetadataCommand.AssignDirectories)
@@ -44,7 +48,7 @@ public final class MetadataMachine {
                 kept ? current.answered(command, decision.reply()) : current, decision.events(), decision.reply());
     }
 
-    private static Decision decide(MetadataState state, MetadataCommand command) {
+    private static Decision decide(MetadataState state, MetadataCommand command, long formerIndex) {
         return switch (command) { // No default: a new command must not compile until it is handled.
             case MetadataCommand.RegisterBroker register -> BrokerRules.register(state, register);
             case MetadataCommand.FenceBroker fence -> BrokerRules.fence(state, fence);
@@ -61,6 +65,7 @@ public final class MetadataMachine {
             case MetadataCommand.AlterReassignments alter -> ReassignmentRules.alter(state, alter);
             case MetadataCommand.AlterRebalance alter -> RebalanceRules.alter(state, alter);
             case MetadataCommand.AlterArchive alter -> ArchiveRules.alter(state, alter.request());
+            case MetadataCommand.AlterHistory alter -> HistoryRules.alter(state, alter, formerIndex);
             case MetadataCommand.AllocateProducerIds allocate -> ProducerIdRules.allocate(state, allocate);
             case MetadataCommand.CreateTopic create -> TopicRules.create(state, create);
             case MetadataCommand.DeleteTopic delete -> TopicRules.delete(state, delete);

@@ -9,7 +9,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
-import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.ReplicaDirectories;
 import io.weirlog.metadata.image.SettingImage;
@@ -33,78 +33,6 @@ public final class MetadataState {
     private final long nextProducerId;
     private final AccessImage access;
     private final RequestLog requests;
-
-    private record Nodes(
-            TreePMap<BrokerId, BrokerImage> brokers,
-            TreePMap<BrokerId, ControllerImage> controllers,
-            int featureLevel,
-            TreePMap<BrokerId, Map<UUID, Long>> generations,
-            TreePMap<BrokerId, ReplicaDirectories> directories,
-            List<SettingImage> settings,
-            Optional<RebalanceImage> rebalance,
-            ArchiveTable archives) {
-        static final Nodes NONE = new Nodes(
-                TreePMap.empty(),
-                TreePMap.empty(),
-                FeatureRange.FIRST_LEVEL,
-                TreePMap.empty(),
-                TreePMap.empty(),
-                List.of(),
-                Optional.empty(),
-                ArchiveTable.EMPTY);
-
-        Nodes withGenerations(BrokerId broker, Map<UUID, Long> changed) {
-            return new Nodes(
-                    brokers,
-                    controllers,
-                    featureLevel,
-                    changed.isEmpty() ? generations.minus(broker) : generations.plus(broker, changed),
-                    directories,
-                    settings,
-                    rebalance,
-                    archives);
-        }
-
-        Nodes withDirectories(TreePMap<BrokerId, ReplicaDirectories> changed) {
-            return new Nodes(brokers, controllers, featureLevel, generations, changed, settings, rebalance, archives);
-        }
-
-        Nodes withSettings(List<SettingImage> changed) {
-            return new Nodes(
-                    brokers, controllers, featureLevel, generations, directories, changed, rebalance, archives);
-        }
-
-        Nodes withBrokers(TreePMap<BrokerId, BrokerImage> changed) {
-            return new Nodes(
-                    changed, controllers, featureLevel, generations, directories, settings, rebalance, archives);
-        }
-
-        Nodes withControllers(TreePMap<BrokerId, ControllerImage> changed) {
-            return new Nodes(brokers, changed, featureLevel, generations, directories, settings, rebalance, archives);
-        }
-
-        Nodes withRebalance(RebalanceImage changed) {
-            return new Nodes(
-                    brokers,
-                    controllers,
-                    featureLevel,
-                    generations,
-                    directories,
-                    settings,
-                    Optional.of(changed),
-                    archives);
-        }
-
-        Nodes withArchives(ArchiveTable changed) {
-            return new Nodes(
-                    brokers, controllers, featureLevel, generations, directories, settings, rebalance, changed);
-        }
-
-        Nodes withFeatureLevel(int level) {
-            Invariant.check(level > featureLevel, "feature level %s after %s", level, featureLevel);
-            return new Nodes(brokers, controllers, level, generations, directories, settings, rebalance, archives);
-        }
-    }
 
     private MetadataState(
             long index, Nodes nodes, TopicTable topics, long nextProducerId, AccessImage access, RequestLog requests) {
@@ -133,10 +61,24 @@ public final class MetadataState {
         return new MetadataState(index, state.nodes, state.topics, state.nextProducerId, state.access, requests);
     }
 
-    /// The log index of the last command applied; 0 before the first, which is never at 0 (the log opens with
+    /// The index of the last command applied; 0 before the first, which is never at 0 (the log opens with
     /// an entry of its own).
     public long index() {
         return index;
+    }
+
+    /// The metadata index of a later entry of the Raft log. The two differ once a recovery has skipped indexes.
+    public long indexOf(long logIndex) {
+        return logIndex + history().skipped();
+    }
+
+    /// The entry of the Raft log that led to this state.
+    public long logIndex() {
+        return index - history().skipped();
+    }
+
+    public History history() {
+        return nodes.history();
     }
 
     /// In the order of their ids.
@@ -269,6 +211,7 @@ public final class MetadataState {
             case MetadataEvent.BrokerUnregistered(var id) ->
                 with(nodes.withBrokers(brokers().minus(id))
                                 .withGenerations(id, Map.of())
+                                .withHistory(history().with(history().recovery().without(id)))
                                 .withDirectories(replicaDirectories().minus(id)))
                         .withoutSettingsOfFormerNodes();
             case MetadataEvent.GenerationsChanged(var id, var changed) -> with(nodes.withGenerations(id, changed));
@@ -279,6 +222,7 @@ public final class MetadataState {
             case MetadataEvent.SettingsChanged changed ->
                 with(nodes.withSettings(SettingRules.evolved(settings(), changed)));
             case MetadataEvent.FeatureLevelFinalized(var level) -> with(nodes.withFeatureLevel(level));
+            case MetadataEvent.HistoryChanged(var history) -> with(nodes.withHistory(history));
             case MetadataEvent.RebalanceChanged(var rebalance) -> with(nodes.withRebalance(rebalance));
             case MetadataEvent.ArchiveHeadChanged(var partition, var head) -> with(topics.archived(partition, head));
             case MetadataEvent.ArchivePrefixesChanged(var prefix, var adopted) ->

@@ -136,7 +136,8 @@ final class PartitionChange {
                 after.eligible(),
                 reached.reassignment(),
                 cleanSince(before, clean, elected),
-                lostPower);
+                lostPower,
+                before.review().within(reached.replicas()));
         var election = elected
                 ? Optional.of(new Election(letGo ? ElectionReason.REASSIGNED : reason, clean))
                 : Optional.<Election>empty();
@@ -184,7 +185,9 @@ final class PartitionChange {
         if (eligible.isPresent()) {
             return outcome(layout, List.of(eligible.get()), complete, eligible);
         }
-        var unclean = chooseUnclean(layout);
+        var unclean = chooseUnclean(layout)
+                .filter(chosen -> !before.review().isPending()
+                        && !before.review().discarded().contains(chosen));
         if (unclean.isPresent()) {
             return new Result(List.of(unclean.get()), List.of(), unclean, false);
         }

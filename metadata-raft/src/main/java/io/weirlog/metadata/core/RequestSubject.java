@@ -5,6 +5,7 @@ import io.weirlog.metadata.access.CapacitySubject;
 import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RebalanceRequest;
@@ -49,6 +50,7 @@ final class RequestSubject {
                     case RebalanceRequest.Advance _ -> "advance rebalance";
                 };
             case MetadataCommand.AlterArchive alter -> text(alter.request());
+            case MetadataCommand.AlterHistory alter -> text(alter.request());
             case MetadataCommand.AlterIsr alter -> "alter in-sync sets of " + alter.leader();
             case MetadataCommand.RegisterBroker register -> "register broker " + register.brokerId();
             case MetadataCommand.FenceBroker fence -> "fence broker " + fence.brokerId();
@@ -109,6 +111,17 @@ final class RequestSubject {
                     ArchiveRequest.Commit _,
                     ArchiveRequest.AdvanceStart _,
                     ArchiveRequest.Forget _ -> "archive";
+        };
+    }
+
+    private static String text(HistoryRequest request) {
+        return switch (request) {
+            case HistoryRequest.Choose(var id, var broker) ->
+                "choose " + broker + " for " + id.topicId().value() + " " + id.partition();
+            case HistoryRequest.Proceed _ -> "proceed with recovery";
+            case HistoryRequest.End _ -> "end recovery";
+            case HistoryRequest.BeginEra _, HistoryRequest.Open _, HistoryRequest.Report _, HistoryRequest.Settle _ ->
+                "history";
         };
     }
 

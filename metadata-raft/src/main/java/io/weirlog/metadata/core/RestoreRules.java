@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /// which of a partition's objects are in use (A4).
 final class RestoreRules {
     /// The highest first epoch, which leaves room for later elections.
-    private static final int FIRST_EPOCH_MAX = Integer.MAX_VALUE - (1 << 24);
+    static final int FIRST_EPOCH_MAX = Integer.MAX_VALUE - (1 << 24);
 
     private RestoreRules() {}
 

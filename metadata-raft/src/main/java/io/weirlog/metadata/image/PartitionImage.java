@@ -34,7 +34,8 @@ public record PartitionImage(
         List<BrokerId> eligibleLeaderReplicas,
         Optional<Reassignment> reassignment,
         Optional<LeaderEpoch> cleanSince,
-        List<BrokerId> lostPower) {
+        List<BrokerId> lostPower,
+        PartitionReview review) {
     public PartitionImage {
         replicas = List.copyOf(replicas);
         inSyncReplicas = List.copyOf(inSyncReplicas);
@@ -86,7 +87,13 @@ public record PartitionImage(
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                PartitionReview.NONE);
+    }
+
+    /// Whether the broker should have an open log of the partition.
+    public boolean isHostedBy(BrokerId broker) {
+        return replicas.contains(broker) && !review.discarded().contains(broker);
     }
 
     /// The replicas that a reassignment is about to add.

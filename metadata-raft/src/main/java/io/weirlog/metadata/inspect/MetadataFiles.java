@@ -183,7 +183,7 @@ public final class MetadataFiles {
     public static Known exported(byte[] snapshot) throws MetadataFilesException {
         try {
             var state = SnapshotCodec.decode(snapshot);
-            return new Known(state.index(), SnapshotCodec.hash(state), 0, MetadataImage.of(state));
+            return new Known(state.logIndex(), SnapshotCodec.hash(state), 0, MetadataImage.of(state));
         } catch (MalformedRecordException e) {
             throw new MetadataFilesException("the node sent an invalid metadata snapshot: " + e.getMessage());
         }
@@ -258,7 +258,8 @@ public final class MetadataFiles {
             throws IOException, MetadataFilesException {
         try {
             var command = CommandCodec.decode(entry.bytes().duplicate());
-            return MetadataMachine.apply(state, entry.index(), command).state();
+            return MetadataMachine.apply(state, state.indexOf(entry.index()), command)
+                    .state();
         } catch (MalformedRecordException e) {
             throw new MetadataFilesException("entry %d cannot be read: %s".formatted(entry.index(), e.getMessage()));
         }

@@ -60,7 +60,7 @@ final class QuorumMeters implements AutoCloseable {
         gauge(
                 "weirlog.metadata.applied.index",
                 "The last command that this node's image shows",
-                () -> feed.image().index());
+                () -> feed.image().state().logIndex());
         gauge(
                 "weirlog.metadata.snapshot.index",
                 "The entry up to which the newest snapshot goes",

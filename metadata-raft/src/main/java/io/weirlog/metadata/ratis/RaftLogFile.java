@@ -17,6 +17,8 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
@@ -204,25 +206,20 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         return new BrokerId(Integer.parseInt(peer.getId().toStringUtf8()));
     }
 
-    /// Writes an entry behind the last one by which `voter` is the only one that votes.
+    /// Appends an entry by which `voter` is the only one that votes, and then a command. A crash leaves both or
+    /// neither.
     ///
     /// @param current Ratis' directory of the log
     /// @param last the file of the last entry, if it is still written to; otherwise a new one begins
+    /// @param sole the entry, which names one voter
     public static void appendSoleVoter(
-            Path current, Optional<RaftLogFile> last, long index, long term, BrokerId voter, String address)
-            throws IOException {
-        var entry = LogEntryProto.newBuilder()
-                .setTerm(term)
-                .setIndex(index)
-                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                        .addPeers(RaftPeerProto.newBuilder()
-                                .setId(ByteString.copyFromUtf8(voter.toString()))
-                                .setAddress(address)))
-                .build();
-        var framed = new ByteArrayOutputStream();
-        entry.writeDelimitedTo(framed);
-        var crc = new CRC32C();
-        crc.update(framed.toByteArray());
+            Path current, Optional<RaftLogFile> last, Entry.Voters sole, Optional<byte[]> command) throws IOException {
+        long index = sole.index();
+        var voters = RaftConfigurationProto.newBuilder();
+        sole.addresses()
+                .forEach((voter, address) -> voters.addPeers(RaftPeerProto.newBuilder()
+                        .setId(ByteString.copyFromUtf8(voter.toString()))
+                        .setAddress(address)));
         var content = new ByteArrayOutputStream();
         if (last.isPresent() && last.get().end() > 0) {
             content.write(
@@ -230,11 +227,26 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         } else {
             content.writeBytes(HEADER);
         }
+        var entry = LogEntryProto.newBuilder().setTerm(sole.term());
+        frame(entry.setIndex(index).setConfigurationEntry(voters).build(), content);
+        if (command.isPresent()) {
+            var body = StateMachineLogEntryProto.newBuilder()
+                    .setClientId(ClientId.randomId().toByteString())
+                    .setLogData(ByteString.copyFrom(command.get()));
+            frame(entry.setIndex(index + 1).setStateMachineLogEntry(body).build(), content);
+        }
+        var file = last.map(RaftLogFile::file).orElseGet(() -> current.resolve(RaftLogNames.OPEN + index));
+        FormerWrites.write(file, content.toByteArray());
+    }
+
+    private static void frame(LogEntryProto entry, ByteArrayOutputStream content) throws IOException {
+        var framed = new ByteArrayOutputStream();
+        entry.writeDelimitedTo(framed);
+        var crc = new CRC32C();
+        crc.update(framed.toByteArray());
         framed.writeTo(content);
         content.writeBytes(
                 ByteBuffer.allocate(CRC_BYTES).putInt((int) crc.getValue()).array());
-        var file = last.map(RaftLogFile::file).orElseGet(() -> current.resolve(RaftLogNames.OPEN + index));
-        FormerWrites.write(file, content.toByteArray());
     }
 
     /// The voters that Ratis keeps beside the log, from which they may be gone; empty if there is no such file.

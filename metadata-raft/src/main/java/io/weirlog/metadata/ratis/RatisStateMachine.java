@@ -150,9 +150,9 @@ final class RatisStateMachine extends BaseStateMachine {
             throw new DamagedStateException("the metadata snapshot " + path + " is damaged", e);
         }
         Invariant.check(
-                loaded.index() <= snapshot.getIndex(),
+                loaded.logIndex() <= snapshot.getIndex(),
                 "M2: a snapshot of %s in the file of %s",
-                loaded.index(),
+                loaded.logIndex(),
                 snapshot.getIndex());
         var last = getLastAppliedTermIndex();
         Invariant.check(
@@ -230,7 +230,7 @@ final class RatisStateMachine extends BaseStateMachine {
             var command = transaction.getStateMachineContext() instanceof MetadataCommand decoded
                     ? decoded
                     : decode(entry.getStateMachineLogEntry().getLogData());
-            var applied = MetadataMachine.apply(state, entry.getIndex(), command);
+            var applied = MetadataMachine.apply(state, state.indexOf(entry.getIndex()), command);
             checkKnown(applied.state());
             state = applied.state();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());

@@ -15,6 +15,7 @@ import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.CordonAction;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.ElectionResult;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.IsrResult;
 import io.weirlog.metadata.command.ItemResult;
@@ -155,6 +156,9 @@ class CodecTest {
                 new MetadataCommand.AlterCordon(
                         REQUEST, new BrokerId(300), CordonAction.EVACUATE, List.of(new UUID(0, 1))),
                 REQUEST_HEX + "f20117" + "08ac021003" + "1a10" + "00".repeat(15) + "01");
+        golden.put(
+                new MetadataCommand.AlterHistory(REQUEST, new HistoryRequest.Open(Optional.empty(), 5)),
+                REQUEST_HEX + "820204" + "12021005");
         golden.put(
                 new MetadataCommand.AssignDirectories(
                         REQUEST,

@@ -18,7 +18,9 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.storage.v1.EventRecord;
@@ -56,7 +58,13 @@ class EventCodecTest {
             List.of(new BrokerId(3)),
             Optional.empty(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            new PartitionReview(
+                    PartitionReview.Stage.CONFLICT,
+                    List.of(new BrokerId(1)),
+                    List.of(new BrokerId(2)),
+                    1,
+                    List.of(new BrokerId(3))));
 
     private static List<MetadataEvent> examples() {
         var examples = new ArrayList<MetadataEvent>(List.of(
@@ -66,6 +74,7 @@ class EventCodecTest {
                 new MetadataEvent.BrokerRegistered(BROKER),
                 new MetadataEvent.BrokerChanged(BROKER.with(false, false)),
                 new MetadataEvent.BrokerUnregistered(new BrokerId(3)),
+                new MetadataEvent.HistoryChanged(History.NONE.with(new History.Era(-5, 7), 9)),
                 new MetadataEvent.DirectoriesAssigned(
                         new BrokerId(3),
                         7,

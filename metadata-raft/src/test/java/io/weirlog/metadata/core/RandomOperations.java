@@ -7,9 +7,11 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.CordonAction;
 import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RebalanceRequest;
@@ -17,6 +19,8 @@ import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.RebalanceImage.State;
 import io.weirlog.metadata.image.TopicImage;
@@ -64,7 +68,8 @@ public final class RandomOperations {
             return new MetadataCommand.FinalizeFeatureLevel(id, state.featureLevel() + 1);
         }
         var broker = any(state.brokers().values());
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(14)) {
+            case 12, 13 -> new MetadataCommand.AlterHistory(id, history(broker, state));
             case 0 -> settings(id, state.index());
             case 1, 2, 3 -> aboutBroker(id, broker, state);
             case 4, 5 -> new MetadataCommand.AlterRebalance(id, rebalance(broker.id(), state));
@@ -73,6 +78,35 @@ public final class RandomOperations {
                 state.topics().byNames().isEmpty()
                         ? new MetadataCommand.CreateTopic(id, newTopic(any(CONFIGS)))
                         : aboutTopic(id, any(state.topics().byNames()));
+        };
+    }
+
+    private HistoryRequest history(BrokerImage broker, MetadataState state) {
+        var topics = state.topics().byNames();
+        var id = new TopicPartition(
+                topics.isEmpty() || random.nextInt(4) == 0
+                        ? new TopicId(uuid())
+                        : any(topics).id(),
+                random.nextInt(2));
+        long partitionEpoch = MetadataImage.of(state)
+                .partition(id)
+                .map(PartitionImage::partitionEpoch)
+                .orElse(0L);
+        var log = new HistoryRequest.FoundLog(id, "found", random.nextInt(20_000), 0, Map.of());
+        return switch (random.nextInt(12)) {
+            case 0 -> new HistoryRequest.BeginEra();
+            case 1, 2 ->
+                new HistoryRequest.Open(
+                        Optional.of(new HistoryPosition(1, 2, 3)).filter(_ -> random.nextInt(4) > 0), random.nextInt());
+            case 3 -> new HistoryRequest.Proceed();
+            case 4 -> new HistoryRequest.End();
+            case 5 -> new HistoryRequest.Choose(id, broker.id());
+            case 6, 7 ->
+                new HistoryRequest.Settle(List.of(new HistoryRequest.Verdict(
+                        id, partitionEpoch, any(List.of(HistoryRequest.Step.values())), broker.id(), List.of())));
+            default ->
+                new HistoryRequest.Report(
+                        broker.id(), broker.epoch(), random.nextBoolean(), List.of(log), random.nextBoolean());
         };
     }
 

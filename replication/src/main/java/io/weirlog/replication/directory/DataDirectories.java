@@ -225,6 +225,11 @@ public final class DataDirectories {
         }
     }
 
+    synchronized void renamed(Path from, Path to) {
+        left(from);
+        add(StorageFailures.folderOf(to), new DirectoryListing(List.of(nameOf(to)), List.of(), List.of(), List.of()));
+    }
+
     /// Takes a folder out of service until the node starts again.
     ///
     /// @return false if it was already

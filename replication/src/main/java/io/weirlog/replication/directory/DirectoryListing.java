@@ -30,6 +30,9 @@ public record DirectoryListing(List<String> inUse, List<String> deleted, List<St
     /// See [DirectoryGenerations].
     static final Pattern GENERATION = Pattern.compile("generation\\.([1-9][0-9]{0,17})");
 
+    /// See [HistoryMarks].
+    static final Pattern HISTORY = Pattern.compile("history\\.([0-9a-f.]+)");
+
     private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");
     /// What an operator has to look at, and what other programs were deleting.
     private static final Pattern OUT_OF_USE = Pattern.compile(".*\\.stray[0-9]*|.*-delete");
@@ -61,6 +64,7 @@ public record DirectoryListing(List<String> inUse, List<String> deleted, List<St
                     || JournalMarker.isName(name)
                     || FAILED_SYNCS.matcher(name).matches()
                     || GENERATION.matcher(name).matches()
+                    || HISTORY.matcher(name).matches()
                     || OUT_OF_USE.matcher(name).matches()) {
                 continue;
             }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /// Puts aside partition directories that the metadata do not know, or whose log is damaged. They are renamed, never
 /// deleted: metadata that were lost or came from the wrong place must not cost anybody's data (M3). An operator deletes
-/// them.
+/// them, by hand or with their topic.
 final class StrayDirectories {
     private static final int STRAYS_OF_A_NAME_MAX = 1000;
     private static final Pattern STRAY = Pattern.compile(".*\\.stray[0-9]*");
@@ -34,14 +34,18 @@ final class StrayDirectories {
 
     /// The size of all files in the stray directories of a data directory. An operator may be deleting them meanwhile.
     static long sizeBytes(Storage storage, Path root) {
-        var strays = KeptTails.names(storage, root).stream()
-                .filter(name -> STRAY.matcher(name).matches() && !name.equals(KeptTails.FOLDER))
-                .map(root::resolve);
-        return Stream.concat(strays, KeptTails.in(storage, root).stream().map(KeptTails.Tail::directory))
+        return Stream.concat(
+                        in(storage, root), KeptTails.in(storage, root).stream().map(KeptTails.Tail::directory))
                 .flatMap(directory ->
                         KeptTails.names(storage, directory).stream().map(directory::resolve))
                 .mapToLong(file -> sizeOrZero(storage, file))
                 .sum();
+    }
+
+    static Stream<Path> in(Storage storage, Path root) {
+        return KeptTails.names(storage, root).stream()
+                .filter(name -> STRAY.matcher(name).matches() && !name.equals(KeptTails.FOLDER))
+                .map(root::resolve);
     }
 
     private static long sizeOrZero(Storage storage, Path file) {

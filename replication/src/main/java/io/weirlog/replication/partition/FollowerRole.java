@@ -306,6 +306,9 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     /// A tiered leader may have only the tail. That is no reason to give up the local copy of archived records.
     private Offset deletedEnd(Offset leaderStart) {
+        if (log.config().held()) {
+            return log.logStartOffset();
+        }
         return log.tier()
                 .head()
                 .map(ArchiveHead::start)

@@ -71,7 +71,7 @@ public final class LogMaintenance {
         try {
             openLog.forgetIdleProducers(clock.wallMillis());
             var head = openLog.tier().head();
-            if (head.isPresent()) {
+            if (head.isPresent() && !openLog.config().held()) {
                 appliedHead = head.filter(this::hasReached);
                 openLog.deleteRecordsBefore(committedOf(head.get().start(), openLog));
             }
@@ -113,7 +113,10 @@ public final class LogMaintenance {
     /// A head may arrive before the watermark that lets a follower apply it, or while the log is not in service.
     void tick() {
         var head = host.assignment().archive();
-        if (head.isPresent() && !head.equals(appliedHead) && hasReached(head.get())) {
+        if (head.isPresent()
+                && !host.assignment().logConfig().held()
+                && !head.equals(appliedHead)
+                && hasReached(head.get())) {
             applyRetention(clock.wallMillis());
         }
     }

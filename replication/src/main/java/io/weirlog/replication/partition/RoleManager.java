@@ -146,13 +146,13 @@ final class RoleManager implements RoleContext {
     /// Leading takes room only if the log must first be copied aside.
     boolean hasRoomToLead(PartitionLog openLog) {
         return openLog.tier().continuesArchive()
-                || !reachesArchiveEnd(host.assignment(), openLog)
+                || !mayDifferFromArchive(host.assignment(), openLog)
                 || services.room().mayWrite(openLog.directory(), openLog.sizeBytes());
     }
 
-    private static boolean reachesArchiveEnd(PartitionAssignment assignment, PartitionLog openLog) {
+    private static boolean mayDifferFromArchive(PartitionAssignment assignment, PartitionLog openLog) {
         return openLog.logEndOffset().isAfter(openLog.logStartOffset())
-                && !openLog.logEndOffset().isBefore(assignment.archivedEnd());
+                && (assignment.logConfig().held() || !openLog.logEndOffset().isBefore(assignment.archivedEnd()));
     }
 
     private void promote(PartitionAssignment promoted, PartitionLog openLog) {
@@ -194,8 +194,8 @@ final class RoleManager implements RoleContext {
                     openLog.logEndOffset(),
                     promoted.archivedEnd());
         }
-        if (reachesArchiveEnd(promoted, openLog)) {
-            // The log is not merely behind the archive, so it has records of another history (R13).
+        if (mayDifferFromArchive(promoted, openLog)) {
+            // Only a log that is merely behind the archive can go, and in a recovery not even that one (R13, M6).
             services.tails().keep(promoted.id().topicId(), openLog, openLog.logStartOffset(), KeptTails.Risk.UNSURE);
         }
         // The saved watermark goes first: after a crash it would mark the emptied log as damaged.

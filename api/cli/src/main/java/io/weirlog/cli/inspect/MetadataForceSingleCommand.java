@@ -29,7 +29,8 @@ final class MetadataForceSingleCommand extends OutputCommand {
     @Override
     public Integer call() throws IOException, MetadataFilesException {
         var result = SoleVoter.make(directory, dryRun);
-        print(() -> text(result), () -> json(result));
+        var recovery = result.recovers() && !dryRun ? "; the cluster starts with an open recovery" : "";
+        print(() -> text(result) + recovery, () -> json(result));
         return ExitCode.OK;
     }
 
@@ -45,6 +46,7 @@ final class MetadataForceSingleCommand extends OutputCommand {
         json.addProperty("controller", result.voter().value());
         json.add("former_controllers", Json.ids(result.former()));
         json.addProperty("metadata_index", result.index());
+        json.addProperty("opens_recovery", result.recovers());
         return json;
     }
 }

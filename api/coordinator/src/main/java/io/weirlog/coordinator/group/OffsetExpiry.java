@@ -93,7 +93,8 @@ final class OffsetExpiry {
     private void expire(Group group, Changes changes) {
         // A transaction that is about to end may need them.
         if (!rules.mayExpire(group, classic.isLiving(group.id()))
-                || !group.pending().isEmpty()) {
+                || !group.pending().isEmpty()
+                || topics.topics().isRecovering()) {
             return;
         }
         var now = changes.now().wallMillis();

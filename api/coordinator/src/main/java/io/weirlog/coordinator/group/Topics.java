@@ -16,6 +16,7 @@ public final class Topics {
     public static final Topics NONE = new Topics(0, Map.of());
 
     private final long metadataIndex;
+    private final boolean recovering;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
 
@@ -27,6 +28,12 @@ public final class Topics {
     }
 
     public Topics(long metadataIndex, Map<String, Topic> byName) {
+        this(metadataIndex, byName, false);
+    }
+
+    /// @param recovering whether the cluster recovers from metadata that went back, so that no offset may expire
+    public Topics(long metadataIndex, Map<String, Topic> byName, boolean recovering) {
+        this.recovering = recovering;
         this.metadataIndex = metadataIndex;
         this.byName = Collections.unmodifiableNavigableMap(new TreeMap<>(byName));
         this.names = new HashMap<>();
@@ -36,12 +43,17 @@ public final class Topics {
     private Topics(long metadataIndex, Topics same) {
         this.metadataIndex = metadataIndex;
         this.byName = same.byName;
+        this.recovering = same.recovering;
         this.names = same.names;
     }
 
     /// The same topics at a later index: the metadata went on, and none of them has changed.
     public Topics at(long laterIndex) {
         return new Topics(laterIndex, this);
+    }
+
+    boolean isRecovering() {
+        return recovering;
     }
 
     public long metadataIndex() {

@@ -22,7 +22,7 @@ record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMil
     /// Each record counts once, because only the part of the log after `archiveEnd` is added to the archive's size.
     static ArchiveRetention of(PartitionLog log, Offset archiveEnd, long trustedMillis) {
         var config = log.config();
-        if (!config.deleting() || config.importing()) {
+        if (!config.deleting() || config.keepsAll()) {
             return NONE;
         }
         var bytes = config.retentionBytes();

@@ -59,7 +59,9 @@ public final class ArchiveSweeper {
     /// @param sparedPrefixes adopted folders that this sweep leaves alone
     public long sweep(MetadataImage floor, Set<String> sparedPrefixes) throws IOException {
         var current = image.get();
-        if (!floor.archivePrefix().equals(current.archivePrefix()) || floor.index() > current.index()) {
+        if (!floor.archivePrefix().equals(current.archivePrefix())
+                || floor.index() > current.index()
+                || current.isRecovering()) {
             return 0;
         }
         forgetDeletedTopics(floor, current);
@@ -163,7 +165,9 @@ public final class ArchiveSweeper {
             store.forEachPage(folder, page -> {
                 for (var object : page.objects()) {
                     var key = ArchiveKey.parse(object.key());
-                    if (key.isPresent() && isUnused(key.get(), isOwn, users)) {
+                    if (key.isPresent()
+                            && isUnused(key.get(), isOwn, users)
+                            && !image.get().isRecovering()) {
                         store.delete(object.key());
                         deleted++;
                     }

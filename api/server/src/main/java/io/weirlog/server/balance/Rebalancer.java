@@ -56,7 +56,7 @@ public final class Rebalancer implements AutoCloseable {
     }
 
     private void tick() {
-        if (role.get() instanceof QuorumRole.Active active) {
+        if (role.get() instanceof QuorumRole.Active active && !feed.image().isRecovering()) {
             if (active.term() != term) {
                 term = active.term();
                 machine = new BalanceMachine();

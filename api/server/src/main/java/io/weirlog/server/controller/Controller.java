@@ -121,6 +121,10 @@ public final class Controller implements Submitter, AutoCloseable {
             });
         }
 
+        void endLife(String message) {
+            execute(() -> tellToStop(id, message));
+        }
+
         void broken() {
             execute(() -> {
                 streams.remove(id);
@@ -257,18 +261,7 @@ public final class Controller implements Submitter, AutoCloseable {
         for (var effect : liveness.step(feed.image(), event)) {
             switch (effect) {
                 case Effect.Answer answer -> answer(answer);
-                case Effect.EndLife(var stream, var message) -> {
-                    var answers = streams.remove(stream);
-                    if (answers != null) {
-                        LOG.warn("a broker was told to stop: {}", message);
-                        send(
-                                answers,
-                                HeartbeatResponse.newBuilder()
-                                        .setLifeOver(LifeOver.newBuilder().setMessage(message))
-                                        .build());
-                        end(answers);
-                    }
-                }
+                case Effect.EndLife(var stream, var message) -> tellToStop(stream, message);
                 case Effect.Propose propose
                 when elector.defers(propose) -> step(new Event.ProposalEnded(propose.broker()));
                 case Effect.Propose propose -> propose(propose);
@@ -278,6 +271,19 @@ public final class Controller implements Submitter, AutoCloseable {
                             new MetadataCommand.FenceBrokers(new RequestId(UUID.randomUUID()), lives),
                             lives.stream().map(MetadataCommand.BrokerLife::id).toList());
             }
+        }
+    }
+
+    private void tellToStop(long stream, String message) {
+        var answers = streams.remove(stream);
+        if (answers != null) {
+            LOG.warn("a broker was told to stop: {}", message);
+            send(
+                    answers,
+                    HeartbeatResponse.newBuilder()
+                            .setLifeOver(LifeOver.newBuilder().setMessage(message))
+                            .build());
+            end(answers);
         }
     }
 

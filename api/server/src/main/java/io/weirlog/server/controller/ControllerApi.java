@@ -18,6 +18,7 @@ import io.weirlog.internal.v1.ProposeResponse;
 import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.controller.BrokerLiveness.Wish;
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.v1.Problem;
@@ -35,6 +36,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
     private final Controller controller;
     private final ProposalRouter router;
     private final FeedServer feeds;
+    private final CallerHistories histories;
     private final Supplier<CompletableFuture<Long>> newestIndex;
 
     /// @param newestIndex up to which the metadata are, if this node is the active controller
@@ -50,6 +52,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         this.controller = controller;
         this.router = router;
         this.feeds = feeds;
+        this.histories = new CallerHistories(identity, newestIndex, controller);
         this.newestIndex = newestIndex;
     }
 
@@ -65,7 +68,10 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
             return;
         }
         var active = controllers.active();
-        if (active.equals(Optional.of(identity.nodeId()))) {
+        if (!histories.knowsEraOf(request.getCaller())) {
+            var reason = "node " + identity.nodeId() + " does not have the metadata that the proposer has followed";
+            answer(response, ProposalMessages.response(new Submission.NotAppended(reason)), active);
+        } else if (active.equals(Optional.of(identity.nodeId()))) {
             var _ = controller
                     .submit(request.getCommand().toByteArray())
                     .thenAccept(submission -> answer(response, ProposalMessages.response(submission), active));
@@ -133,16 +139,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 if (stream == null) {
                     stream = controller.open(response);
                 }
-                stream.heard(new Controller.Beat(
-                        new BrokerId(request.getCaller().getFromNodeId()),
-                        new BrokerEpoch(request.getBrokerEpoch()),
-                        TopicId.fromBytes(request.getIncarnation().toByteArray())
-                                .value(),
-                        request.getMetadataIndex(),
-                        wish(request.getWish()),
-                        request.getSlowDirectoriesList().stream()
-                                .map(DiskMessages::delay)
-                                .toList()));
+                var open = stream;
+                histories.admit(request.getCaller(), () -> open.heard(beat(request)), open::endLife);
             }
 
             @Override
@@ -168,6 +166,18 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 }
             }
         };
+    }
+
+    private static Controller.Beat beat(HeartbeatRequest request) {
+        return new Controller.Beat(
+                new BrokerId(request.getCaller().getFromNodeId()),
+                new BrokerEpoch(request.getBrokerEpoch()),
+                TopicId.fromBytes(request.getIncarnation().toByteArray()).value(),
+                request.getMetadataIndex(),
+                wish(request.getWish()),
+                request.getSlowDirectoriesList().stream()
+                        .map(DiskMessages::delay)
+                        .toList());
     }
 
     private Optional<Problem> check(HeartbeatRequest request) {
@@ -201,6 +211,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         }
         feeds.follow(
                 request.hasKnownIndex() ? Math.max(0, request.getKnownIndex()) : 0,
+                HistoryPosition.parse(request.getCaller().getHistoryPosition()),
                 (ServerCallStreamObserver<FollowMetadataResponse>) response);
     }
 }

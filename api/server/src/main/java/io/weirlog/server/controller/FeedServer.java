@@ -17,6 +17,7 @@ import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.controller.RecentChanges;
 import io.weirlog.metadata.controller.RecentChanges.Next;
+import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Timers;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -63,6 +65,8 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         /// Parts of what was taken from [RecentChanges] and is not sent yet.
         final Deque<FollowMetadataResponse> parts = new ArrayDeque<>();
         long known;
+        /// The position of the follower, until this history is known to contain it.
+        Optional<HistoryPosition> unconfirmed = Optional.empty();
         boolean spoke;
 
         Follower(ServerCallStreamObserver<FollowMetadataResponse> call, long known) {
@@ -80,12 +84,14 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     }
 
     /// @param known the follower has the metadata up to there; 0 for nothing
-    void follow(long known, ServerCallStreamObserver<FollowMetadataResponse> call) {
+    /// @param position of those metadata. A follower of another history gets no change (M5)
+    void follow(long known, Optional<HistoryPosition> position, ServerCallStreamObserver<FollowMetadataResponse> call) {
         if (followers.size() >= FOLLOWERS_MAX) {
             call.onError(Problems.toStatus(ServerProblems.overloaded("followers of the metadata")));
             return;
         }
         var follower = new Follower(call, known);
+        follower.unconfirmed = position;
         call.setOnCancelHandler(() -> followers.remove(follower));
         call.setOnReadyHandler(() -> execute(() -> send(follower)));
         followers.add(follower);
@@ -137,7 +143,9 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         Next next;
         lock.lock();
         try {
-            next = recent.next(follower.known);
+            follower.unconfirmed = follower.unconfirmed.filter(
+                    position -> !recent.newest().relationTo(position).isPast());
+            next = follower.unconfirmed.isEmpty() ? recent.next(follower.known) : new Next.Nothing();
         } finally {
             lock.unlock();
         }
@@ -207,7 +215,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
             return;
         }
         for (var follower : followers) {
-            if (!follower.spoke && follower.call.isReady()) {
+            if (!follower.spoke && follower.unconfirmed.isEmpty() && follower.call.isReady()) {
                 var heartbeat = FeedHeartbeat.newBuilder().setIndex(follower.known);
                 follower.parts.add(FollowMetadataResponse.newBuilder()
                         .setHeartbeat(heartbeat)

@@ -46,13 +46,23 @@ public record CoordinatorTopic(String name, int partitions, Map<String, String> 
                 .filter(broker -> !inServiceOnly || !broker.fenced())
                 .count();
         var replicas = Math.clamp(brokers, 1, InternalTopicRules.REPLICAS);
+        return new MetadataCommand.CreateTopic(
+                new RequestId(UUID.randomUUID()),
+                name,
+                new TopicId(UUID.randomUUID()),
+                partitions,
+                replicas,
+                configsFor(replicas));
+    }
+
+    /// All configs that the topic is created with.
+    public Map<String, String> configsFor(int replicas) {
         var all = new TreeMap<>(Map.of(
                 "cleanup.policy",
                 "compact",
                 "min.insync.replicas",
                 Integer.toString(replicas < InternalTopicRules.REPLICAS ? 1 : InternalTopicRules.MIN_IN_SYNC)));
         all.putAll(configs);
-        return new MetadataCommand.CreateTopic(
-                new RequestId(UUID.randomUUID()), name, new TopicId(UUID.randomUUID()), partitions, replicas, all);
+        return all;
     }
 }

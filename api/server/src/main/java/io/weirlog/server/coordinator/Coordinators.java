@@ -134,7 +134,10 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
 
     private static boolean concernsTopics(MetadataEvent event) {
         return switch (event) {
-            case MetadataEvent.TopicCreated _, MetadataEvent.TopicDeleted _, MetadataEvent.PartitionsCreated _ -> true;
+            case MetadataEvent.TopicCreated _,
+                    MetadataEvent.TopicDeleted _,
+                    MetadataEvent.PartitionsCreated _,
+                    MetadataEvent.HistoryChanged _ -> true;
             case MetadataEvent.PartitionChanged _,
                     MetadataEvent.ProducerIdsAllocated _,
                     MetadataEvent.RebalanceChanged _,

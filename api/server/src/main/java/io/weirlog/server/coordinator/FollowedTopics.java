@@ -34,6 +34,6 @@ public final class FollowedTopics {
                 .forEach(topic -> byName.put(
                         topic.name(),
                         new Topics.Topic(topic.id(), topic.partitions().size())));
-        return new Topics(image.index(), byName);
+        return new Topics(image.index(), byName, image.isRecovering());
     }
 }

@@ -177,6 +177,7 @@ public final class TroubleTimes implements MetadataListener {
                         MetadataEvent.SettingsChanged _,
                         MetadataEvent.GenerationsChanged _,
                         MetadataEvent.DirectoriesAssigned _,
+                        MetadataEvent.HistoryChanged _,
                         MetadataEvent.ControllerRegistered _,
                         MetadataEvent.ControllerUnregistered _,
                         MetadataEvent.FeatureLevelFinalized _,

@@ -10,6 +10,7 @@ import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.recovery.BrokerRecovery;
 import io.weirlog.server.relay.CallerHeader;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.status.NodeApi;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 final class BrokerServices implements AutoCloseable {
     final BrokerContext context;
     final DataServices data;
+    final BrokerRecovery recovery;
     final CoordinatorServices coordinators;
     private final StatusServices status;
     private final List<BrokerPart> parts;
@@ -35,6 +37,13 @@ final class BrokerServices implements AutoCloseable {
             throws NodeStartException {
         try {
             context = new BrokerContext(identity, metadata, devices, dependencies, resources);
+            recovery = new BrokerRecovery(
+                    identity.nodeId(),
+                    metadata.feed(),
+                    metadata.client(),
+                    context.partitions,
+                    context.relay.timers(),
+                    context.executor);
             data = new DataServices(context);
             coordinators = new CoordinatorServices(context, data);
             status = new StatusServices(context, data, coordinators, dependencies.node());
@@ -82,7 +91,7 @@ final class BrokerServices implements AutoCloseable {
     }
 
     /// Begins to follow the metadata, and so to open partitions, under the epoch that this life of the broker was
-    /// given.
+    /// given. [BrokerRecovery#reportAtStart] must have succeeded.
     ///
     /// @param owner ends the subscriptions
     void registered(BrokerEpoch epoch, ResourceStack owner) {
@@ -90,6 +99,7 @@ final class BrokerServices implements AutoCloseable {
         data.producerIds.registered(epoch);
         var feed = context.metadata.feed();
         owner.opened(feed.subscribe(context.publisher));
+        owner.opened(feed.subscribe(recovery));
         context.topics.listeners().forEach(listener -> owner.opened(feed.subscribe(listener)));
         all(parts, BrokerPart::metadataListeners).forEach(listener -> owner.opened(feed.subscribe(listener)));
     }

@@ -3,6 +3,7 @@ package io.weirlog.server.node;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.NodeStartException;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -64,6 +66,7 @@ public final class Node implements AutoCloseable {
     private final AtomicReference<Readiness> readiness =
             new AtomicReference<>(() -> new Readiness.State.NotReady("the node joins the metadata"));
     private final AtomicReference<Optional<AccessControl>> access = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Supplier<MetadataImage>> image = new AtomicReference<>(() -> MetadataImage.EMPTY);
     private final Optional<HttpPort> http;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private boolean closed;
@@ -76,7 +79,8 @@ public final class Node implements AutoCloseable {
             var directory = resources.opened(
                     NodeDirectory.open(config.dataDir(), config.nodeId(), config.clusterId(), !config.joinsOthers()));
             clusterId = directory.clusterId();
-            var identity = new NodeIdentity(clusterId, config.nodeId());
+            var identity = new NodeIdentity(
+                    clusterId, config.nodeId(), () -> image.get().get());
             var executor = Executors.newVirtualThreadPerTaskExecutor();
             resources.opened((AutoCloseable) () -> stop(executor));
             var meters = resources.opened(new NodeMeters(config.nodeId()));
@@ -90,6 +94,7 @@ public final class Node implements AutoCloseable {
             http = openHttp(meters, tls);
             metadata = resources.opened(
                     new NodeMetadata(live, identity, tls, directory.metadata(), executor, meters.registry()));
+            image.set(metadata.feed()::image);
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
             offered.add(metadata.settings()::definition);

@@ -2,6 +2,7 @@ package io.weirlog.server.node;
 
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
+import io.weirlog.common.BrokerEpoch;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
@@ -154,9 +155,10 @@ final class NodeBroker implements AutoCloseable {
     /// @param internal where other nodes reach this one
     void start(Endpoint internal) throws NodeStartException {
         try {
-            new QuorumIdentityCheck(config, metadata.feed(), stopping).await();
+            new QuorumIdentityCheck(config, metadata.feed(), services.recovery, stopping).await();
             // Before any partition is opened: a new life of the broker gives its partitions new leader epochs.
             var registered = registration(internal).register(cleanStop);
+            reportLogs(registered.epoch());
             services.registered(registered.epoch(), resources);
             awaitOpen(registered.index());
             partitions.recovered();
@@ -197,6 +199,18 @@ final class NodeBroker implements AutoCloseable {
             throw new NodeStartException("interrupted while the broker was starting", e);
         } catch (IOException e) {
             throw new NodeStartException("cannot use " + cleanStop + ": " + e, e);
+        }
+    }
+
+    private void reportLogs(BrokerEpoch epoch) throws NodeStartException, InterruptedException {
+        try {
+            while (!services.recovery.reportAtStart(epoch)) {
+                if (stopping.await(1, TimeUnit.SECONDS) || metadata.failure().isDone()) {
+                    throw new NodeStartException("the node stops");
+                }
+            }
+        } catch (IOException e) {
+            throw new NodeStartException("cannot report the logs for the cluster's recovery: " + e, e);
         }
     }
 

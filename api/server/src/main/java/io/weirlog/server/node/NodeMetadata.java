@@ -39,8 +39,11 @@ import io.weirlog.server.partition.DiskReserve;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.recovery.EraGate;
+import io.weirlog.server.recovery.LogReviewer;
 import io.weirlog.server.settings.LocalSettings;
 import io.weirlog.server.settings.SettingChecks;
+import io.weirlog.server.status.LogProbes;
 import io.weirlog.server.status.LogReports;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.QuorumServiceGrpc;
@@ -141,10 +144,11 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 () -> feed.image().featureLevel());
         if (quorum.isPresent()) {
             var liveness = config.cluster().liveness();
+            var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image);
             var controller = resources.opened(new Controller(
                     // Sessions must not run out before the brokers' heartbeats can arrive.
                     () -> listening ? quorum.get().role() : new QuorumRole.Searching(),
-                    quorum.get()::submit,
+                    gate,
                     feed,
                     new BrokerLiveness.Times(
                             liveness.sessionTimeoutMillis(),
@@ -155,12 +159,11 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             liveConfig.watch(now -> controller.reconfigure(now.cluster().balance()));
             own.complete(controller);
             resources.opened(new InternalTopicMaintenance(
-                    quorum.get()::role,
-                    quorum.get()::submit,
-                    feed,
-                    config.coordination().topicCheckInterval()));
-            var brokers = new BalanceCalls(identity, new BrokerFanOut(identity, connections, executor));
-            resources.opened(new Rebalancer(quorum.get()::role, quorum.get()::submit, feed, brokers, liveConfig));
+                    quorum.get()::role, gate, feed, config.coordination().topicCheckInterval()));
+            var fanOut = new BrokerFanOut(identity, connections, executor);
+            resources.opened(new LogReviewer(quorum.get()::role, gate, feed::image, new LogProbes(identity, fanOut)));
+            var brokers = new BalanceCalls(identity, fanOut);
+            resources.opened(new Rebalancer(quorum.get()::role, gate, feed, brokers, liveConfig));
             var member = ownMember.orElseThrow();
             var feeds = resources.opened(new FeedServer(feed, () -> hearsFromActive(member.role())));
             resources.opened(disks.afterEachLook(() -> member.look(() -> new RemoteFeed(

@@ -1,9 +1,11 @@
 package io.weirlog.server.node;
 
 import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.image.History;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.directory.BrokerDirectory;
+import io.weirlog.server.recovery.BrokerRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// would make all its partitions strays (M3).
 ///
 /// @param stopping reaches 0 when the node stops, which ends the wait
-record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch stopping) {
+record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, BrokerRecovery recovery, CountDownLatch stopping) {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumIdentityCheck.class);
     private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");
     /// A controller that has just started may not have all of the metadata yet.
@@ -28,7 +30,7 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
     private static final long LOOK_MILLIS = 50;
 
-    /// Returns once the metadata know this broker, at once if it has no partitions.
+    /// Returns once the metadata know this broker or have lost its registration, at once if it has no partitions.
     void await() throws NodeStartException, InterruptedException {
         var partition = anyPartition(config);
         if (partition.isEmpty()) {
@@ -36,7 +38,7 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch 
         }
         long begunNanos = System.nanoTime();
         long reportedNanos = begunNanos;
-        while (feed.image().broker(config.nodeId()).isEmpty()) {
+        while (feed.image().broker(config.nodeId()).isEmpty() && !wentBack(false)) {
             long now = System.nanoTime();
             if (feed.image().index() == 0) {
                 begunNanos = now;
@@ -45,6 +47,9 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch 
                     LOG.warn("waiting for the metadata from the controllers");
                 }
             } else if (now - begunNanos >= COMPLETE_MAX.toNanos()) {
+                if (wentBack(true)) {
+                    return;
+                }
                 throw new NodeStartException("the metadata has no broker " + config.nodeId()
                         + ", but it has partitions (" + partition.get()
                         + "): they belong to another quorum, or the broker was unregistered. Check"
@@ -54,6 +59,17 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, CountDownLatch 
                 throw new NodeStartException("the node stops");
             }
         }
+    }
+
+    /// Whether this broker has followed a lost history of the same quorum.
+    ///
+    /// @param isComplete whether the feed has had the time to catch up
+    private boolean wentBack(boolean isComplete) {
+        var image = feed.image();
+        return recovery.unknownPosition(image)
+                .filter(seen -> seen.origin() == image.history().origin())
+                .filter(seen -> isComplete || image.relationTo(seen) == History.Relation.DIVERGED)
+                .isPresent();
     }
 
     /// One of the partitions that this node keeps. A directory that cannot be read is out of service, and is passed

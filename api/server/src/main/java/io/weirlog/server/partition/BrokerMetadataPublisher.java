@@ -25,7 +25,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +37,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     private final BrokerId self;
     private final ReplicaManager partitions;
     private final TopicSettings settings;
+    private final FormerLogs former;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition applied = lock.newCondition();
     /// Used by the feed's thread only.
@@ -55,30 +55,37 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         this.self = self;
         this.partitions = partitions;
         this.settings = settings;
+        this.former = new FormerLogs(self, partitions, settings);
     }
 
     @Override
     public synchronized void onSnapshot(MetadataImage image) {
+        remember(image, true);
         assigned = image;
         applyCordon(image);
         if (!strayChecked) {
-            partitions.assignments().deleteLeftOver(image.deletedTopics());
-            quarantineStrays(image);
+            former.atStart(image);
             strayChecked = true;
         }
-        letGo(image);
+        former.afterSnapshot(image);
         image.topics().forEach(topic -> assign(image, topic));
         applied(image.index());
     }
 
     @Override
     public synchronized void onEvents(MetadataImage image, List<MetadataEvent> events) {
+        if (image.isRecovering() != assigned.isRecovering()) {
+            onSnapshot(image); // The retention of every log changes.
+            return;
+        }
+        remember(image, events.stream().anyMatch(BrokerMetadataPublisher::isUrgent));
         assigned = image;
         applyCordon(image);
         for (var event : events) {
             switch (event) {
                 case MetadataEvent.TopicCreated(var topic) -> assign(image, topic.id());
-                case MetadataEvent.TopicDeleted deleted -> delete(deleted.id());
+                case MetadataEvent.TopicDeleted deleted -> former.deleted(image, deleted.id());
+                case MetadataEvent.HistoryChanged _ -> LOG.debug("the history or its recovery changed");
                 case MetadataEvent.PartitionChanged changed ->
                     image.topic(changed.topicId())
                             .ifPresent(topic ->
@@ -116,25 +123,15 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         partitions.moves().cordon(cordon.directories(), cordon.evacuated());
     }
 
-    /// The events between the last image and a snapshot are not told: whatever the snapshot does not give to this
-    /// broker was taken from it.
-    private void letGo(MetadataImage image) {
-        var hosted = partitions.hosted().ids();
-        var deleted = image.deletedTopics();
-        hosted.stream()
-                .map(TopicPartition::topicId)
-                .distinct()
-                .filter(topic -> image.topic(topic).isEmpty())
-                .forEach(topic -> {
-                    if (deleted.contains(topic)) {
-                        delete(topic);
-                    } else {
-                        setAside(topic);
-                    }
-                });
-        hosted.forEach(id -> image.partition(id)
-                .filter(partition -> !partition.replicas().contains(self))
-                .ifPresent(partition -> partitions.assignments().delete(id, partition.cleanSince())));
+    private void remember(MetadataImage image, boolean isUrgent) {
+        image.position().ifPresent(position -> partitions.disks().marks().advance(position.text(), isUrgent));
+    }
+
+    /// Busy brokers cause these events all the time, and each would cost a sync on every disk of the cluster.
+    private static boolean isUrgent(MetadataEvent event) {
+        return !(event instanceof MetadataEvent.GenerationsChanged
+                || event instanceof MetadataEvent.DirectoriesAssigned
+                || event instanceof MetadataEvent.ArchiveHeadChanged);
     }
 
     private void applied(long index) {
@@ -145,13 +142,6 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         } finally {
             lock.unlock();
         }
-    }
-
-    private void quarantineStrays(MetadataImage image) {
-        var expected = image.topics().stream()
-                .flatMap(topic -> hosted(topic).stream().map(partition -> topic.name() + "-" + partition.partition()))
-                .collect(Collectors.toSet());
-        partitions.assignments().quarantineUnexpected(expected);
     }
 
     /// The topic may be gone already: its deletion is among the events then.
@@ -166,10 +156,10 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     /// A partition that was moved away from here is not kept.
     private void assign(MetadataImage image, TopicImage topic, int number) {
         var partition = topic.partitions().get(number);
-        if (partition.replicas().contains(self)) {
+        if (partition.isHostedBy(self)) {
             partitions.assignments().assign(assignment(image, topic, partition));
         } else {
-            partitions.assignments().delete(new TopicPartition(topic.id(), number), partition.cleanSince());
+            former.removed(image, new TopicPartition(topic.id(), number), partition);
         }
     }
 
@@ -199,14 +189,9 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         }
     }
 
-    private void setAside(TopicId id) {
-        settings.forget(id);
-        partitions.assignments().setAside(id);
-    }
-
     private List<PartitionImage> hosted(TopicImage topic) {
         return topic.partitions().stream()
-                .filter(partition -> partition.replicas().contains(self))
+                .filter(partition -> partition.isHostedBy(self))
                 .toList();
     }
 
@@ -226,7 +211,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         return new PartitionAssignment(
                 id,
                 topic.name(),
-                partition.leader(),
+                // A log of another history stays as it is until it has been compared.
+                partition.leader().filter(_ -> !partition.review().foreign().contains(self)),
                 new PartitionMetadata(
                         partition.leaderEpoch(),
                         partition.partitionEpoch(),
@@ -241,16 +227,13 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         Set.copyOf(partition.eligibleLeaderReplicas()),
                         topicSettings.uncleanElection(),
                         partition.cleanSince()),
-                topicSettings.logConfig(),
+                image.isRecovering() || partition.review().isPending()
+                        ? settings.held(topic)
+                        : topicSettings.logConfig(),
                 // The archive of a compacted topic is only a backup.
                 topicSettings.logConfig().localRetention().isPresent()
                         ? topic.archiveHead(id.partition())
                         : Optional.empty());
-    }
-
-    private void delete(TopicId topic) {
-        settings.forget(topic);
-        partitions.assignments().deleteTopic(topic);
     }
 
     /// Waits until this broker has followed the metadata up to `metadataIndex`, and its own partitions of these topics

@@ -47,13 +47,18 @@ public final class TopicSettings {
         var effective = TopicConfigs.effective(topic.configs());
         // "producer" leaves the choice to the writer.
         return new Settings(
-                logConfig(effective),
+                logConfig(effective).build(),
                 Compression.fromName(effective.text(TopicConfigs.COMPRESSION_TYPE)),
                 effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
                 effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
     }
 
-    private LogConfig logConfig(EffectiveConfigs configs) {
+    /// The topic's log config while a recovery suspends retention and compaction.
+    LogConfig held(TopicImage topic) {
+        return logConfig(TopicConfigs.effective(topic.configs())).held(true).build();
+    }
+
+    private LogConfig.Builder logConfig(EffectiveConfigs configs) {
         var cleanup = configs.list(TopicConfigs.CLEANUP_POLICY);
         var byQueue = !configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
         return LogConfig.builder()
@@ -88,8 +93,7 @@ public final class TopicSettings {
                 .durability(configs.durability())
                 .timestampType(TimestampType.fromConfig(configs.text(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))
                         .orElseThrow())
-                .importing(configs.booleanValue(TopicConfigs.IMPORTING))
-                .build();
+                .importing(configs.booleanValue(TopicConfigs.IMPORTING));
     }
 
     void forget(TopicId id) {

@@ -3,6 +3,9 @@ package io.weirlog.server.peer;
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.Caller;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
@@ -10,15 +13,32 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Who this node is among the others. Every call between nodes says who calls and whom it means, so that an address
 /// that leads to the wrong node or cluster does no harm.
-public record NodeIdentity(String clusterId, BrokerId nodeId) {
+///
+/// @param metadata the newest that this node has; its calls present their position
+public record NodeIdentity(String clusterId, BrokerId nodeId, Supplier<MetadataImage> metadata) {
+    /// A node without metadata.
+    public NodeIdentity(String clusterId, BrokerId nodeId) {
+        this(clusterId, nodeId, () -> MetadataImage.EMPTY);
+    }
+
+    /// Where the caller's metadata lie in this node's history. A caller that presents none passes.
+    public History.Relation relationTo(Caller caller) {
+        return HistoryPosition.parse(caller.getHistoryPosition())
+                .map(metadata.get()::relationTo)
+                .orElse(History.Relation.CONTAINED);
+    }
+
     public Caller callerTo(BrokerId node) {
         return Caller.newBuilder()
                 .setClusterId(clusterId)
                 .setFromNodeId(nodeId.value())
                 .setToNodeId(node.value())
+                .setHistoryPosition(
+                        metadata.get().position().map(HistoryPosition::text).orElse(""))
                 .build();
     }
 

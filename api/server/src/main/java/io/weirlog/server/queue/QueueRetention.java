@@ -88,6 +88,7 @@ public final class QueueRetention implements MetadataListener {
                         .filter(topic ->
                                 !TopicConfigs.effective(topic.configs()).booleanValue(TopicConfigs.IMPORTING))
                         .isEmpty()
+                || topics.image().isRecovering()
                 // A queue passes older and foreign records of its dead topic without finishing them.
                 || position.getOfDeadTopic()
                 || !position.hasLastLeaderEpoch()

@@ -3,6 +3,7 @@ package io.weirlog.server.replication;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.FollowRequest;
 import io.weirlog.internal.v1.FollowResponse;
+import io.weirlog.metadata.image.History;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.Outbound;
@@ -59,6 +60,11 @@ final class FollowerSession implements Outbound<ToFollower> {
                 return problem;
             }
             var follower = new BrokerId(caller.getFromNodeId());
+            if (identity.relationTo(caller) == History.Relation.DIVERGED) {
+                stats.refuse(BadInput.STREAM, what + ", which follows another history of the metadata");
+                return Optional.of(
+                        ServerProblems.invalidRequest("the two brokers follow different histories of the metadata"));
+            }
             if (isRegistered.test(follower)) {
                 return Optional.empty();
             }

@@ -133,6 +133,9 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     private void prune(List<CheckpointKey> keys, long nowMillis) throws IOException {
+        if (context.image().isRecovering()) {
+            return;
+        }
         for (var key : CheckpointRetention.expired(
                 keys, nowMillis, keepMillis, context.config().interval().toMillis())) {
             context.store().delete(key.text());

@@ -71,6 +71,10 @@ public final class BrokerApi {
                 .unary(BrokerServiceGrpc.getReadForRepairMethod(), this::readForRepair)
                 .unary(BrokerServiceGrpc.getSkipLostMethod(), this::skipLost)
                 .unary(BrokerServiceGrpc.getMoveReplicasMethod(), this::moveReplicas)
+                .unary(BrokerServiceGrpc.getProbeLogsMethod(), request -> {
+                    identity.require(request.getCaller());
+                    return LogProbes.answer(request, partitions, report);
+                })
                 .build();
     }
 

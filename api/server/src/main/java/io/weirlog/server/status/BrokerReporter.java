@@ -94,7 +94,7 @@ public final class BrokerReporter {
         };
     }
 
-    private LogEnd end(PartitionLog log) {
+    LogEnd end(PartitionLog log) {
         return new LogEnd(
                 self,
                 log.logStartOffset().value(),

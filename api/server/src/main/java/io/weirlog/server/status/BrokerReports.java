@@ -109,7 +109,7 @@ public final class BrokerReports {
 
     // As they are sent.
 
-    private static LogRef ref(TopicPartition id) {
+    static LogRef ref(TopicPartition id) {
         return LogRef.newBuilder()
                 .setTopicId(Uuids.bytes(id.topicId()))
                 .setPartition(id.partition())
@@ -127,34 +127,31 @@ public final class BrokerReports {
         report.directoriesSince()
                 .forEach((text, since) -> response.putDirectoriesSinceMillis(text, since.toEpochMilli()));
         report.replicas().forEach((id, replica) -> response.addReplicas(ReplicaReports.message(ref(id), replica)));
-        report.logs().forEach((id, end) -> {
-            var log = LogOutline.newBuilder()
-                    .setLog(ref(id))
-                    .setStartOffset(end.startOffset())
-                    .setEndOffset(end.endOffset())
-                    .setSyncedOffset(end.syncedOffset());
-            end.epochs()
-                    .forEach(epoch ->
-                            log.addEpochsBuilder().setEpoch(epoch.epoch()).setEndOffset(epoch.endOffset()));
-            response.addLogs(log);
-        });
+        report.logs().forEach((id, end) -> response.addLogs(outline(id, end)));
         return response.build();
+    }
+
+    static LogOutline outline(TopicPartition id, LogEnd end) {
+        var log = LogOutline.newBuilder()
+                .setLog(ref(id))
+                .setStartOffset(end.startOffset())
+                .setEndOffset(end.endOffset())
+                .setSyncedOffset(end.syncedOffset());
+        end.epochs()
+                .forEach(epoch -> log.addEpochsBuilder().setEpoch(epoch.epoch()).setEndOffset(epoch.endOffset()));
+        return log.build();
+    }
+
+    static LogEnd logEnd(BrokerId broker, LogOutline log) {
+        var epochs =
+                log.getEpochsList().stream().map(epoch -> new LogEnd.EpochEnd(epoch.getEpoch(), epoch.getEndOffset()));
+        return new LogEnd(broker, log.getStartOffset(), log.getEndOffset(), log.getSyncedOffset(), epochs.toList());
     }
 
     private static BrokerReport report(BrokerId broker, DescribeBrokerResponse response) {
         var logs = new HashMap<TopicPartition, LogEnd>();
         for (var log : response.getLogsList()) {
-            BrokerApi.partition(log.getLog())
-                    .ifPresent(id -> logs.put(
-                            id,
-                            new LogEnd(
-                                    broker,
-                                    log.getStartOffset(),
-                                    log.getEndOffset(),
-                                    log.getSyncedOffset(),
-                                    log.getEpochsList().stream()
-                                            .map(epoch -> new LogEnd.EpochEnd(epoch.getEpoch(), epoch.getEndOffset()))
-                                            .toList())));
+            BrokerApi.partition(log.getLog()).ifPresent(id -> logs.put(id, logEnd(broker, log)));
         }
         var since = new HashMap<String, Instant>();
         response.getDirectoriesSinceMillisMap()

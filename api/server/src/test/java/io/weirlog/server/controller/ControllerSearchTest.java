@@ -82,7 +82,8 @@ class ControllerSearchTest {
 
         @Override
         public void followMetadata(FollowMetadataRequest request, StreamObserver<FollowMetadataResponse> response) {
-            feeds.follow(request.getKnownIndex(), (ServerCallStreamObserver<FollowMetadataResponse>) response);
+            feeds.follow(request.getKnownIndex(), Optional.empty(), (ServerCallStreamObserver<FollowMetadataResponse>)
+                    response);
         }
 
         @Override

@@ -13,7 +13,9 @@ import io.weirlog.log.storage.FileStorage;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.ReplicaManagerConfig;
@@ -144,6 +146,41 @@ class BrokerSnapshotTest {
             assertTrue(partitions.assignments().awaitOpen(List.of(successor), 20_000));
             assertTrue(partitions.view(successor).orElseThrow() instanceof PartitionView.Leading);
             await(() -> directories().equals(List.of("orders-0")));
+        }
+    }
+
+    private static MetadataImage inRecovery(MetadataImage image, boolean open) {
+        var recovery = new Recovery(open, Recovery.NONE.cause(), List.of(), List.of(), Recovery.Adopted.NONE);
+        return MetadataImage.of(image.state()
+                .evolve(new MetadataEvent.FeatureLevelFinalized(4))
+                .evolve(new MetadataEvent.HistoryChanged(History.NONE.with(recovery))));
+    }
+
+    @Test
+    void retentionWaitsForTheEndOfARecovery() throws Exception {
+        try (var partitions = open()) {
+            var broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
+            var image = image(ledBy(SELF, MOVED, 0));
+            broker.onSnapshot(inRecovery(image, true));
+            assertTrue(partitions.assignments().awaitOpen(List.of(MOVED), 20_000));
+            var log = partitions.hosted().soundLog(MOVED).orElseThrow();
+            assertTrue(log.config().keepsAll());
+
+            broker.onEvents(inRecovery(image, false), List.of());
+            await(() -> !log.config().keepsAll());
+        }
+    }
+
+    @Test
+    void aDeletedTopicStaysAsAStrayUntilTheRecoveryEnds() throws Exception {
+        try (var partitions = open()) {
+            var broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
+            broker.onSnapshot(image(ledBy(SELF, MOVED, 0)));
+            broker.onSnapshot(inRecovery(MetadataImage.of(afterDeletion()), true));
+            await(() -> strays() == 1);
+
+            broker.onEvents(inRecovery(MetadataImage.of(afterDeletion()), false), List.of());
+            await(() -> directories().isEmpty());
         }
     }
 

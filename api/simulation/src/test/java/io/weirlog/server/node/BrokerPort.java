@@ -11,6 +11,7 @@ import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.recovery.BrokerRecovery;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.TokenFiles;
 import io.weirlog.server.status.NodeApi;
@@ -86,6 +87,10 @@ public final class BrokerPort {
 
     public List<ArchiveLag> archiveLags() {
         return services.context.storage.archive().orElseThrow().status().lags().get();
+    }
+
+    public BrokerRecovery recovery() {
+        return services.recovery;
     }
 
     public void registered(BrokerEpoch epoch) {

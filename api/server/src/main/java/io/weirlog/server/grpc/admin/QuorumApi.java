@@ -257,7 +257,7 @@ public final class QuorumApi {
         var state = image.get().state();
         return CompletableFuture.completedFuture(HashMetadataResponse.newBuilder()
                 .setNodeId(self.value())
-                .setMetadataIndex(state.index())
+                .setMetadataIndex(state.logIndex())
                 .setHash(SnapshotCodec.hash(state))
                 .build());
     }

@@ -68,6 +68,7 @@ final class Rejections {
             case QUOTA_FULL -> QuotaProblems.partitions(rejected.message(), topic);
             case STALE_ARCHIVE_HEAD,
                     INVALID_ARCHIVE,
+                    INVALID_RECOVERY,
                     ACCESS_LIMIT_REACHED,
                     BROKER_IN_SERVICE,
                     BROKER_HAS_REPLICAS,

@@ -56,7 +56,15 @@ final class Targets {
         var image = topics.image();
         var topic = image.topic(address.partition().topicId());
         if (topic.isEmpty()) {
-            return image.index() >= address.metadataIndex() ? new Target.Deleted() : new Target.Unavailable();
+            // A recovery may still find the topic.
+            boolean mayReturn = image.isRecovering()
+                    && !image.state()
+                            .topics()
+                            .deleted()
+                            .contains(address.partition().topicId());
+            return image.index() >= address.metadataIndex() && !mayReturn
+                    ? new Target.Deleted()
+                    : new Target.Unavailable();
         }
         return isAvailable(topic.get(), address.partition().partition())
                 ? limits(topic.get())

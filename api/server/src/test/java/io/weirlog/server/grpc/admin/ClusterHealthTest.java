@@ -16,6 +16,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Reassignment;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.explain.LeaderlessPartitions;
@@ -169,7 +170,8 @@ class ClusterHealthTest {
                 List.of(),
                 Optional.of(move),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                PartitionReview.NONE);
         follow(new MetadataEvent.TopicCreated(new TopicImage("t", TOPIC, List.of(nobody), Map.of())));
         var id = new TopicPartition(TOPIC, 0);
         var answers = new BrokerReports.Answers(List.of(report(ONE, id, 70), report(TWO, id, 0)), List.of());

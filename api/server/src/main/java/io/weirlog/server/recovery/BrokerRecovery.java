@@ -1,0 +1,239 @@
+package io.weirlog.server.recovery;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.metadata.MetadataClient;
+import io.weirlog.metadata.MetadataFeed;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.directory.StoredLogs;
+import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.coordinator.CoordinatorTopic;
+import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.server.group.OffsetsTopic;
+import io.weirlog.server.queue.QueuesTopic;
+import io.weirlog.server.transaction.TransactionsTopic;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A broker's part in a recovery: it notices metadata that went back, reports its logs, and confirms that it has set
+/// discarded ones aside.
+public final class BrokerRecovery implements MetadataListener {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerRecovery.class);
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final List<CoordinatorTopic> INTERNAL_TOPICS =
+            List.of(OffsetsTopic.TOPIC, TransactionsTopic.TOPIC, QueuesTopic.TOPIC, DelayedTopic.TOPIC);
+
+    private final BrokerId self;
+    private final MetadataFeed feed;
+    private final MetadataClient client;
+    private final ReplicaManager partitions;
+    private final ScheduledExecutorService timers;
+    private final Executor executor;
+    private final AtomicBoolean isBusy = new AtomicBoolean();
+
+    /// The newest metadata that this listener has received.
+    private volatile MetadataImage followed = MetadataImage.EMPTY;
+    /// The last index at which this broker had nothing left to do.
+    private volatile long settledIndex;
+
+    /// @param executor may be blocked
+    public BrokerRecovery(
+            BrokerId self,
+            MetadataFeed feed,
+            MetadataClient client,
+            ReplicaManager partitions,
+            ScheduledExecutorService timers,
+            Executor executor) {
+        this.self = self;
+        this.feed = feed;
+        this.client = client;
+        this.partitions = partitions;
+        this.timers = timers;
+        this.executor = executor;
+    }
+
+    /// The latest position on this broker's disks that the metadata do not contain.
+    public Optional<HistoryPosition> unknownPosition(MetadataImage image) {
+        return partitions.disks().marks().found().stream()
+                .flatMap(mark -> HistoryPosition.parse(mark).stream())
+                .filter(position -> !image.relationTo(position).isPast())
+                .max(Comparator.comparingLong(HistoryPosition::index));
+    }
+
+    /// Runs after the registration, and before any log is opened or moved. The feed includes the registration by then,
+    /// and so everything that was ever committed in its history. It blocks only if a recovery needs this broker.
+    ///
+    /// @return false if the controllers did not answer; the call must then be repeated
+    public boolean reportAtStart(BrokerEpoch epoch) throws IOException, NodeStartException {
+        var image = feed.image();
+        var seen = unknownPosition(image);
+        if (seen.isEmpty() && !image.history().recovery().wantsReportOf(self)) {
+            return true;
+        }
+        var logs = partitions.disks().stored().all();
+        // A broker without logs may move to another quorum.
+        seen = seen.filter(position ->
+                !logs.isEmpty() || position.origin() == image.history().origin());
+        try {
+            if (seen.isPresent() && hasFeatureLevel()) {
+                LOG.warn(
+                        "the metadata went back: this broker has followed another history, up to index {}. It reports its {} logs for a recovery (M5)",
+                        seen.get().index(),
+                        logs.size());
+                propose(new HistoryRequest.Open(seen, System.currentTimeMillis()));
+            } else if (!image.isRecovering()) {
+                return true;
+            }
+            report(epoch, seen.isPresent(), logs);
+        } catch (CompletionException e) {
+            LOG.warn(
+                    "waiting to report this broker's logs: {}", Futures.cause(e).getMessage());
+            return false;
+        } catch (Refused e) {
+            throw new NodeStartException("the cluster refuses this broker's logs: " + e.getMessage(), e);
+        }
+        for (var log : logs) {
+            var name =
+                    feed.image().topic(log.id().topicId()).map(TopicImage::name).orElse(log.topic());
+            if (!name.equals(log.topic())) {
+                partitions.disks().stored().rename(log, name);
+            }
+        }
+        return true;
+    }
+
+    /// The position on the disks proves that an operator had raised the level, even if the metadata have lost that.
+    private boolean hasFeatureLevel() {
+        if (Feature.HISTORY.isIn(feed.image().featureLevel())) {
+            return true;
+        }
+        var reply = client.propose(new MetadataCommand.FinalizeFeatureLevel(newId(), Feature.HISTORY.since()))
+                .join();
+        if (reply instanceof MetadataReply.Rejected(var _, var message)) {
+            LOG.error(
+                    "the metadata went back to a feature level without recoveries, so ids and epochs may repeat: {}",
+                    message);
+        }
+        return reply instanceof MetadataReply.Done;
+    }
+
+    private void report(BrokerEpoch epoch, boolean isForeign, List<StoredLogs.Log> logs) throws Refused {
+        int from = 0;
+        do {
+            int to = Math.min(logs.size(), from + HistoryRequest.ITEMS_MAX);
+            var found =
+                    logs.subList(from, to).stream().map(BrokerRecovery::found).toList();
+            propose(new HistoryRequest.Report(self, epoch, isForeign, found, to == logs.size()));
+            from = to;
+        } while (from < logs.size());
+    }
+
+    private static HistoryRequest.FoundLog found(StoredLogs.Log log) {
+        var internal = INTERNAL_TOPICS.stream()
+                .filter(topic -> topic.name().equals(log.topic()))
+                .findFirst();
+        return new HistoryRequest.FoundLog(
+                log.id(),
+                log.topic(),
+                log.lastEpoch().map(LeaderEpoch::value).orElse(0),
+                internal.map(CoordinatorTopic::partitions).orElse(0),
+                internal.map(topic -> topic.configsFor(1)).orElse(Map.of()));
+    }
+
+    @Override
+    public void onSnapshot(MetadataImage image) {
+        if (image.history().hasHadRecovery() && !followed.history().hasHadRecovery() && !timers.isShutdown()) {
+            var _ = Scheduler.every(INTERVAL, timers, "recovery-reports", this::tick);
+        }
+        if (image.isRecovering() && !followed.isRecovering()) {
+            LOG.warn("a recovery is open: retention, compaction and balancing wait until an operator ends it (M6)");
+        }
+        followed = image;
+    }
+
+    @Override
+    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
+        onSnapshot(image);
+    }
+
+    private void tick() {
+        if (followed.index() != settledIndex && isBusy.compareAndSet(false, true)) {
+            executor.execute(() -> {
+                try {
+                    follow(followed);
+                } catch (IOException | CompletionException | Refused e) {
+                    LOG.debug("a step of the recovery failed, and will be repeated", e);
+                } finally {
+                    isBusy.set(false);
+                }
+            });
+        }
+    }
+
+    private void follow(MetadataImage image) throws IOException, Refused {
+        var stored = partitions.disks().stored();
+        if (image.history().recovery().wantsReportOf(self)) {
+            report(image.broker(self).orElseThrow().epoch(), false, stored.all());
+        }
+        var discarded =
+                image.partitions(partition -> partition.review().discarded().contains(self));
+        var gone = new ArrayList<HistoryRequest.Verdict>();
+        for (var id : discarded) {
+            var name = image.topic(id.topicId()).orElseThrow().name() + "-" + id.partition();
+            if (gone.size() < HistoryRequest.ITEMS_MAX && partitions.view(id).isEmpty() && stored.isGone(name)) {
+                long partitionEpoch = image.partition(id).orElseThrow().partitionEpoch();
+                gone.add(
+                        new HistoryRequest.Verdict(id, partitionEpoch, HistoryRequest.Step.SET_ASIDE, self, List.of()));
+            }
+        }
+        if (!gone.isEmpty()) {
+            propose(new HistoryRequest.Settle(gone));
+        } else if (discarded.isEmpty()) {
+            settledIndex = image.index();
+        }
+    }
+
+    private void propose(HistoryRequest request) throws Refused {
+        if (client.propose(new MetadataCommand.AlterHistory(newId(), request)).join()
+                instanceof MetadataReply.Rejected(var _, var message)) {
+            throw new Refused(message);
+        }
+    }
+
+    private static RequestId newId() {
+        return new RequestId(UUID.randomUUID());
+    }
+
+    private static final class Refused extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Refused(String message) {
+            super(message);
+        }
+    }
+}

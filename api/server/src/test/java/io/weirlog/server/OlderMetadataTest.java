@@ -1,0 +1,270 @@
+package io.weirlog.server;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.netty.NettyChannelBuilder;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.ControllerServiceGrpc;
+import io.weirlog.internal.v1.ProposeRequest;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.controller.RecoveryStatus;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.inspect.MetadataFiles;
+import io.weirlog.metadata.inspect.SoleVoter;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.v1.AlterReassignmentsRequest;
+import io.weirlog.v1.CommitOffsetsRequest;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.OffsetCommit;
+import io.weirlog.v1.PartitionMove;
+import io.weirlog.v1.Replicas;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The metadata go back. Node 1 is the only controller, and both nodes are brokers.
+@Tag("long")
+@Timeout(200)
+class OlderMetadataTest {
+    @TempDir
+    private Path folder;
+
+    private TestCluster cluster;
+
+    @BeforeEach
+    void startController() {
+        cluster = new TestCluster(folder, 2, 1);
+        cluster.start(1);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void afterForceSingleLogsAreAdoptedAndNothingRepeats() throws Exception {
+        create("moved", 1);
+        create("reused", 1);
+        cluster.node(1).write("moved", 0, 0, 3);
+        copyAndRestart("node-1/metadata");
+        cluster.start(2);
+        move("moved", 2);
+        await(() -> !Files.exists(log(1, "moved-0")));
+        cluster.node(1).client().admin().deleteTopic("reused");
+        for (var topic : List.of("reused", "unknown")) {
+            create(topic, 1);
+            cluster.node(1).write(topic, 0, 0, 3);
+        }
+        commit(2);
+        var lost = image();
+        cluster.stop(2);
+        putBack("node-1/metadata");
+        SoleVoter.make(folder.resolve("node-1"), false);
+        SoleVoter.make(folder.resolve("node-1"), false);
+
+        cluster.start(1);
+        assertTrue(RecoveryStatus.of(image()).lost().contains(id("moved")));
+        cluster.start(2);
+
+        var renamed = image().topic(lost.topic("reused").orElseThrow().id())
+                .orElseThrow()
+                .name();
+        for (var topic : List.of("moved", "unknown", renamed)) {
+            awaitValues(topic, "0", "1", "2");
+            cluster.node(1).write(topic, 0, 3, 4);
+            awaitValues(topic, "0", "1", "2", "3");
+        }
+        assertEquals(List.of(new BrokerId(2)), partition("moved").replicas());
+        assertTrue(image().state().nextProducerId() > lost.state().nextProducerId());
+        assertEquals(lost.topic("__offsets").orElseThrow().id(), id("__offsets").topicId());
+        commit(4);
+        propose(new HistoryRequest.End());
+        cluster.restart(2);
+        cluster.restart(1);
+        assertFalse(image().isRecovering());
+    }
+
+    @Test
+    void whereTwoHistoriesWroteBothLogsAreKept() throws Exception {
+        cluster.start(2);
+        for (var topic : List.of("both", "lost", "neither")) {
+            create(topic, 1, 2);
+            cluster.node(1).write(topic, 0, 0, 1);
+        }
+        cluster.stop(2);
+        copyAndRestart("node-1");
+        cluster.start(2);
+        for (var topic : List.of("both", "lost")) {
+            awaitInSync(topic);
+            cluster.node(1).write(topic, 0, 1, 2);
+        }
+        cluster.stop(2);
+        putBack("node-1");
+        cluster.start(1);
+        cluster.node(1).write("both", 0, 7, 8);
+
+        cluster.start(2);
+
+        await(() -> RecoveryStatus.of(image()).conflicts().equals(List.of(id("both"))));
+        awaitValues("lost", "0", "1");
+        awaitInSync("lost");
+        awaitInSync("neither");
+        propose(new HistoryRequest.Choose(id("both"), new BrokerId(2)));
+        awaitInSync("both");
+        propose(new HistoryRequest.End());
+        cluster.stop(2);
+        awaitValues("both", "0", "1");
+        assertTrue(Files.size(log(1, "both-0.stray/00000000000000000000.log")) > 0);
+    }
+
+    @Test
+    void aRunningBrokerDoesNotJoinTwoHistories() throws Exception {
+        cluster.start(2);
+        copyAndRestart("node-1");
+        await(() -> image().brokers().stream().noneMatch(BrokerImage::fenced));
+        create("lost", 2);
+        cluster.node(2).write("lost", 0, 0, 1);
+        putBack("node-1");
+        cluster.start(1);
+        create("other", 1);
+
+        var failure = cluster.node(2).node.failure().get();
+
+        assertTrue(String.valueOf(failure.getMessage()).contains("metadata went back"), failure::toString);
+        assertEquals(
+                List.of("lost"),
+                cluster.node(2).client().admin().listTopics().stream()
+                        .map(topic -> topic.name())
+                        .toList());
+        cluster.restart(2);
+        awaitValues("lost", "0");
+    }
+
+    @Test
+    void aReplicaThatWasRemovedWhileItsBrokerWasAwayIsDeleted() throws Exception {
+        cluster.start(2);
+        create("orders", 1, 2);
+        cluster.node(1).write("orders", 0, 0, 3);
+        cluster.stop(2);
+        move("orders", 1);
+
+        cluster.start(2);
+
+        assertFalse(Files.exists(log(2, "orders-0")) || Files.exists(log(2, "orders-0.stray")));
+        awaitValues("orders", "0", "1", "2");
+    }
+
+    private void copyAndRestart(String part) throws IOException {
+        cluster.stop(1);
+        OlderCopyTest.copy(folder.resolve(part), folder.resolve("copy"));
+        cluster.start(1);
+    }
+
+    private void putBack(String part) throws IOException {
+        cluster.stop(1);
+        Files.move(folder.resolve(part), folder.resolve("lost"));
+        Files.move(folder.resolve("copy"), folder.resolve(part));
+    }
+
+    private Path log(int node, String name) {
+        return folder.resolve("node-" + node + "/partitions/" + name);
+    }
+
+    private MetadataImage image() throws Exception {
+        return MetadataFiles.open(folder.resolve("node-1"))
+                .replay(OptionalLong.empty())
+                .image();
+    }
+
+    private TopicPartition id(String topic) throws Exception {
+        return new TopicPartition(image().topic(topic).orElseThrow().id(), 0);
+    }
+
+    private PartitionImage partition(String topic) throws Exception {
+        return image().partition(id(topic)).orElseThrow();
+    }
+
+    private void awaitInSync(String topic) throws Exception {
+        await(topic + " in sync", () -> partition(topic).inSyncReplicas().size() == 2);
+    }
+
+    private void awaitValues(String topic, String... values) {
+        await(
+                "the records of " + topic,
+                () -> cluster.node(1).fetch(topic, 0, 0).getRecords().getRecordsCount() == values.length);
+        assertEquals(List.of(values), cluster.node(1).values(topic, 0));
+    }
+
+    private void create(String topic, Integer... replicas) {
+        var _ = cluster.node(1)
+                .admin()
+                .createTopic(CreateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setPartitions(1)
+                        .setReplicationFactor(replicas.length)
+                        .putConfigs("min.insync.replicas", "1")
+                        .addReplicas(Replicas.newBuilder().addAllBrokerIds(List.of(replicas)))
+                        .build());
+    }
+
+    private void move(String topic, int broker) {
+        var _ = cluster.node(1)
+                .admin()
+                .alterReassignments(AlterReassignmentsRequest.newBuilder()
+                        .addMoves(PartitionMove.newBuilder()
+                                .setTopic(topic)
+                                .setTarget(Replicas.newBuilder().addBrokerIds(broker)))
+                        .build());
+    }
+
+    /// A coordinator serves only once the metadata have reached the index in its records.
+    private void commit(long offset) {
+        var answer = cluster.node(1)
+                .groups()
+                .commitOffsets(CommitOffsetsRequest.newBuilder()
+                        .setGroupId("g")
+                        .addOffsets(OffsetCommit.newBuilder().setTopic("moved").setNextOffset(offset))
+                        .build());
+        assertFalse(answer.toString().contains("problem"), answer::toString);
+    }
+
+    private void propose(HistoryRequest request) {
+        var command = new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), request);
+        var channel = NettyChannelBuilder.forAddress(
+                        "127.0.0.1", cluster.config(1).network().internalPort())
+                .usePlaintext()
+                .build();
+        try {
+            var caller = new NodeIdentity(cluster.node(1).node.clusterId(), new BrokerId(2)).callerTo(new BrokerId(1));
+            var answer = ControllerServiceGrpc.newBlockingStub(channel)
+                    .propose(ProposeRequest.newBuilder()
+                            .setCaller(caller)
+                            .setCommand(ByteString.copyFrom(CommandCodec.encode(command)))
+                            .build());
+            assertTrue(answer.getReply().hasDone(), answer::toString);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}

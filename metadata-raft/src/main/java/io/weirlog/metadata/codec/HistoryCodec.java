@@ -1,0 +1,186 @@
+package io.weirlog.metadata.codec;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.metadata.image.Recovery;
+import io.weirlog.storage.v1.AlterHistoryRecord;
+import io.weirlog.storage.v1.HistoryRecord;
+import io.weirlog.storage.v1.LogIdRecord;
+import io.weirlog.storage.v1.PartitionReviewRecord;
+import io.weirlog.storage.v1.ReviewStage;
+import io.weirlog.storage.v1.ReviewStep;
+import java.util.ArrayList;
+
+/// The history and its recoveries, in commands, events and snapshots.
+final class HistoryCodec {
+    private static final StoredEnum<PartitionReview.Stage, ReviewStage> STAGES =
+            new StoredEnum<>(PartitionReview.Stage.class, ReviewStage.class, "REVIEW_STAGE_");
+    private static final StoredEnum<HistoryRequest.Step, ReviewStep> STEPS =
+            new StoredEnum<>(HistoryRequest.Step.class, ReviewStep.class, "REVIEW_STEP_");
+
+    private HistoryCodec() {}
+
+    static HistoryRecord encoded(History history) {
+        var record = HistoryRecord.newBuilder().setOrigin(history.origin()).setSkipped(history.skipped());
+        history.eras().forEach(era -> record.addErasBuilder().setId(era.id()).setAfterIndex(era.afterIndex()));
+        var recovery = history.recovery();
+        var cause = recovery.cause();
+        var stored = record.getRecoveryBuilder()
+                .setOpen(recovery.open())
+                .setForced(cause.forced())
+                .setAtMillis(cause.atMillis())
+                .setFormerIndex(cause.formerIndex())
+                .setSeenIndex(cause.seenIndex())
+                .addAllAwaited(Fields.numbers(recovery.awaited()))
+                .addAllExcused(Fields.numbers(recovery.excused()))
+                .setAdoptedLogs(recovery.adopted().logs());
+        recovery.adopted().topics().forEach(id -> stored.addAdoptedTopics(Fields.bytes(id.value())));
+        recovery.adopted().partitions().forEach(id -> stored.addAdoptedPartitions(encoded(id)));
+        return record.build();
+    }
+
+    static History decoded(HistoryRecord record) throws MalformedRecordException {
+        var stored = record.getRecovery();
+        var partitions = new ArrayList<TopicPartition>();
+        for (var id : stored.getAdoptedPartitionsList()) {
+            partitions.add(decoded(id));
+        }
+        var topics = Fields.uuids(stored.getAdoptedTopicsList()).stream().map(TopicId::new);
+        var recovery = new Recovery(
+                stored.getOpen(),
+                new Recovery.Cause(
+                        stored.getForced(), stored.getAtMillis(), stored.getFormerIndex(), stored.getSeenIndex()),
+                Fields.brokers(stored.getAwaitedList()),
+                Fields.brokers(stored.getExcusedList()),
+                new Recovery.Adopted(topics.toList(), partitions, stored.getAdoptedLogs()));
+        var eras = record.getErasList().stream().map(era -> new History.Era(era.getId(), era.getAfterIndex()));
+        return new History(record.getOrigin(), eras.toList(), record.getSkipped(), recovery);
+    }
+
+    static PartitionReviewRecord encoded(PartitionReview review) {
+        return PartitionReviewRecord.newBuilder()
+                .setStage(STAGES.stored(review.stage()))
+                .addAllForeign(Fields.numbers(review.foreign()))
+                .addAllHolders(Fields.numbers(review.holders()))
+                .setSurplus(review.surplus())
+                .addAllDiscarded(Fields.numbers(review.discarded()))
+                .build();
+    }
+
+    static PartitionReview decoded(PartitionReviewRecord record) throws MalformedRecordException {
+        return new PartitionReview(
+                STAGES.constant(record.getStage()),
+                Fields.brokers(record.getForeignList()),
+                Fields.brokers(record.getHoldersList()),
+                record.getSurplus(),
+                Fields.brokers(record.getDiscardedList()));
+    }
+
+    static AlterHistoryRecord encoded(HistoryRequest request) {
+        var record = AlterHistoryRecord.newBuilder();
+        switch (request) {
+            case HistoryRequest.BeginEra() -> record.setBeginEra(true);
+            case HistoryRequest.Open(var seen, var nowMillis) -> {
+                var open = record.getOpenBuilder().setNowMillis(nowMillis);
+                seen.map(HistoryPosition::text).ifPresent(open::setSeen);
+            }
+            case HistoryRequest.Report(var broker, var epoch, var foreign, var logs, var last) -> {
+                var report = record.getReportBuilder()
+                        .setBrokerId(broker.value())
+                        .setBrokerEpoch(epoch.value())
+                        .setForeign(foreign)
+                        .setLast(last);
+                logs.forEach(log -> report.addLogsBuilder()
+                        .setId(encoded(log.id()))
+                        .setTopic(log.topic())
+                        .setLastEpoch(log.lastEpoch())
+                        .setPartitionsMin(log.partitionsMin())
+                        .putAllConfigs(log.configs()));
+            }
+            case HistoryRequest.Settle(var verdicts) -> {
+                var settle = record.getSettleBuilder();
+                verdicts.forEach(verdict -> settle.addVerdictsBuilder()
+                        .setId(encoded(verdict.id()))
+                        .setPartitionEpoch(verdict.partitionEpoch())
+                        .setStep(STEPS.stored(verdict.step()))
+                        .setBrokerId(verdict.broker().value())
+                        .addAllDiscarded(Fields.numbers(verdict.discarded())));
+            }
+            case HistoryRequest.Proceed() -> record.setProceed(true);
+            case HistoryRequest.Choose(var id, var broker) ->
+                record.getChooseBuilder().setId(encoded(id)).setBrokerId(broker.value());
+            case HistoryRequest.End() -> record.setEnd(true);
+        }
+        return record.build();
+    }
+
+    static HistoryRequest decoded(AlterHistoryRecord record) throws MalformedRecordException {
+        return switch (record.getRequestCase()) {
+            case BEGIN_ERA -> new HistoryRequest.BeginEra();
+            case OPEN -> decoded(record.getOpen());
+            case REPORT -> decoded(record.getReport());
+            case SETTLE -> decoded(record.getSettle());
+            case PROCEED -> new HistoryRequest.Proceed();
+            case CHOOSE ->
+                new HistoryRequest.Choose(
+                        decoded(record.getChoose().getId()),
+                        Fields.brokerId(record.getChoose().getBrokerId()));
+            case END -> new HistoryRequest.End();
+            case REQUEST_NOT_SET -> throw new MalformedRecordException("no known change of the history");
+        };
+    }
+
+    private static HistoryRequest decoded(AlterHistoryRecord.Open record) throws MalformedRecordException {
+        var seen = HistoryPosition.parse(record.getSeen());
+        if (record.hasSeen() && seen.isEmpty()) {
+            throw new MalformedRecordException("a malformed position in the history");
+        }
+        return new HistoryRequest.Open(seen, record.getNowMillis());
+    }
+
+    private static HistoryRequest decoded(AlterHistoryRecord.Report record) throws MalformedRecordException {
+        var logs = new ArrayList<HistoryRequest.FoundLog>();
+        for (var log : record.getLogsList()) {
+            logs.add(new HistoryRequest.FoundLog(
+                    decoded(log.getId()),
+                    log.getTopic(),
+                    log.getLastEpoch(),
+                    log.getPartitionsMin(),
+                    log.getConfigsMap()));
+        }
+        return new HistoryRequest.Report(
+                Fields.brokerId(record.getBrokerId()),
+                Fields.brokerEpoch(record.getBrokerEpoch()),
+                record.getForeign(),
+                logs,
+                record.getLast());
+    }
+
+    private static HistoryRequest decoded(AlterHistoryRecord.Settle record) throws MalformedRecordException {
+        var verdicts = new ArrayList<HistoryRequest.Verdict>();
+        for (var one : record.getVerdictsList()) {
+            verdicts.add(new HistoryRequest.Verdict(
+                    decoded(one.getId()),
+                    one.getPartitionEpoch(),
+                    STEPS.constant(one.getStep()),
+                    Fields.brokerId(one.getBrokerId()),
+                    Fields.brokers(one.getDiscardedList())));
+        }
+        return new HistoryRequest.Settle(verdicts);
+    }
+
+    private static LogIdRecord encoded(TopicPartition id) {
+        return LogIdRecord.newBuilder()
+                .setTopicId(Fields.bytes(id.topicId().value()))
+                .setPartition(id.partition())
+                .build();
+    }
+
+    private static TopicPartition decoded(LogIdRecord record) throws MalformedRecordException {
+        return Fields.partition(record.getTopicId(), record.getPartition());
+    }
+}

@@ -1,0 +1,82 @@
+package io.weirlog.metadata.command;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.image.HistoryPosition;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// A change of the metadata's history, or a step of a recovery (ADR 40).
+public sealed interface HistoryRequest {
+    int ITEMS_MAX = 1_000;
+
+    /// The first command of an active controller. The era takes its id from the request id, which must be random.
+    record BeginEra() implements HistoryRequest {}
+
+    /// Opens a recovery, unless the history contains the position.
+    ///
+    /// @param seen the position that a node has presented; empty for `force-single`
+    /// @param nowMillis the proposer's time, from which the new ids and epochs are derived
+    record Open(Optional<HistoryPosition> seen, long nowMillis) implements HistoryRequest {}
+
+    /// Lists some of the logs on a broker's disks.
+    ///
+    /// @param foreign whether the broker has followed another history
+    /// @param last whether the broker has no further logs
+    record Report(BrokerId broker, BrokerEpoch epoch, boolean foreign, List<FoundLog> logs, boolean last)
+            implements HistoryRequest {
+        public Report {
+            logs = List.copyOf(logs);
+        }
+    }
+
+    /// @param lastEpoch 0 if the log has none
+    /// @param partitionsMin the number of partitions of an internal topic, otherwise 0
+    /// @param configs those of an internal topic, otherwise empty
+    record FoundLog(TopicPartition id, String topic, int lastEpoch, int partitionsMin, Map<String, String> configs) {
+        public FoundLog {
+            configs = Collections.unmodifiableMap(new TreeMap<>(configs));
+        }
+    }
+
+    /// Applies the verdicts whose partitions have not changed since.
+    record Settle(List<Verdict> verdicts) implements HistoryRequest {
+        public Settle {
+            verdicts = List.copyOf(verdicts);
+        }
+    }
+
+    /// @param broker whose log the verdict is about
+    /// @param discarded the replicas whose logs cannot follow the leader's
+    record Verdict(TopicPartition id, long partitionEpoch, Step step, BrokerId broker, List<BrokerId> discarded) {
+        public Verdict {
+            discarded = List.copyOf(discarded);
+        }
+    }
+
+    enum Step {
+        /// The leader has all records of this foreign log.
+        ADMIT,
+        /// No leader has all records of this foreign log.
+        STOP,
+        /// This log continues the others.
+        LEAD,
+        /// This log contradicts the most complete one.
+        CONFLICT,
+        /// The broker has set its discarded log aside.
+        SET_ASIDE
+    }
+
+    /// An operator goes on without the brokers that are out of service.
+    record Proceed() implements HistoryRequest {}
+
+    /// An operator chooses the log with which a stopped partition resumes.
+    record Choose(TopicPartition id, BrokerId broker) implements HistoryRequest {}
+
+    /// An operator ends the recovery, which allows deletions again.
+    record End() implements HistoryRequest {}
+}

@@ -1,0 +1,199 @@
+package io.weirlog.metadata.controller;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.HistoryRequest.Step;
+import io.weirlog.metadata.command.HistoryRequest.Verdict;
+import io.weirlog.metadata.image.BrokerLists;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionReview;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Decides from the logs of one partition how its recovery goes on (ADR 40).
+///
+/// Two histories may have given the same leader epoch to different records. So the review also compares the last batch
+/// that two logs should share by their epochs.
+public final class LogReview {
+    /// @param checksums of the batches that end at the [probed][#probes] offsets, except deleted or compacted ones
+    public record Log(LogEnd end, Map<Long, Long> checksums) {
+        BrokerId broker() {
+            return end.broker();
+        }
+
+        /// An epoch without records says nothing about another history.
+        LogEnd written() {
+            var epochs = end.epochs();
+            return epochs.isEmpty() || startOf(0) < end.endOffset()
+                    ? end
+                    : new LogEnd(
+                            broker(),
+                            end.startOffset(),
+                            end.endOffset(),
+                            end.syncedOffset(),
+                            epochs.subList(1, epochs.size()));
+        }
+
+        long startOf(int position) {
+            return position + 1 < end.epochs().size()
+                    ? end.epochs().get(position + 1).endOffset()
+                    : end.startOffset();
+        }
+    }
+
+    private final MetadataImage image;
+    private final TopicPartition id;
+    private final PartitionImage partition;
+    private final PartitionReview review;
+    private final Map<BrokerId, Log> logs;
+
+    /// @param logs of the replicas that have answered in the partition's current leader epoch
+    public LogReview(MetadataImage image, TopicPartition id, Map<BrokerId, Log> logs) {
+        this.image = image;
+        this.id = id;
+        this.partition = image.partition(id).orElseThrow();
+        this.review = partition.review();
+        this.logs = logs;
+    }
+
+    /// Whether the logs of the partition could lead to a verdict now.
+    public static boolean isDue(MetadataImage image, PartitionImage partition) {
+        var recovery = image.history().recovery();
+        return switch (partition.review().stage()) {
+            case SERVING ->
+                partition.review().foreign().stream()
+                        .anyMatch(replica -> partition.leader().isEmpty() || LogChoice.isLive(image, replica));
+            case COLLECTING, STOPPED ->
+                recovery.awaited().isEmpty()
+                        && partition.replicas().stream()
+                                .filter(partition::isHostedBy)
+                                .allMatch(replica -> LogChoice.isLive(image, replica)
+                                        || recovery.excused().contains(replica));
+            case CONFLICT -> false;
+        };
+    }
+
+    /// The offsets at which the review needs checksums of one of the logs.
+    public static List<Long> probes(Log log, Collection<Log> all) {
+        return all.stream()
+                .filter(other -> !other.broker().equals(log.broker()))
+                .map(other -> commonEnd(log, other))
+                .filter(offset -> offset > 0)
+                .distinct()
+                .toList();
+    }
+
+    private static long commonEnd(Log one, Log other) {
+        return one.written().commonEnd(other.written());
+    }
+
+    /// Empty while the partition waits for a broker or for an operator.
+    public Optional<Verdict> verdict() {
+        if (!isDue(image, partition)) {
+            return Optional.empty();
+        }
+        return review.isStopped() ? ofStopped() : ofServing();
+    }
+
+    private Optional<Verdict> ofServing() {
+        if (partition.leader().isEmpty()) {
+            return verdictOf(Step.STOP, review.foreign().getFirst(), List.of());
+        }
+        var leader = logs.get(partition.leader().get());
+        var foreign = best(true).orElse(null);
+        if (leader == null || foreign == null) {
+            return Optional.empty();
+        }
+        return holds(leader, foreign)
+                ? verdictOf(
+                        Step.ADMIT,
+                        foreign.broker(),
+                        mayFollow(foreign.broker(), leader) ? List.of() : List.of(foreign.broker()))
+                : verdictOf(Step.STOP, foreign.broker(), List.of());
+    }
+
+    private Optional<Verdict> ofStopped() {
+        boolean allHaveAnswered = partition.replicas().stream()
+                .filter(replica -> partition.isHostedBy(replica) && LogChoice.isLive(image, replica))
+                .allMatch(logs::containsKey);
+        // A log that was only just created must not lead without consent (R12).
+        if (!allHaveAnswered
+                || answers()
+                        .noneMatch(log ->
+                                log.end().endOffset() > 0 || review.holders().contains(log.broker()))) {
+            return Optional.empty();
+        }
+        var own = best(false).or(() -> best(true)).orElseThrow();
+        var foreign = best(true).orElse(own);
+        var winner = own.end().endOffset() > 0 && holds(own, foreign) ? own : foreign;
+        var rival = holds(winner, own)
+                ? answers().filter(log -> differ(winner, log)).findFirst()
+                : Optional.of(own);
+        return rival.isPresent()
+                ? verdictOf(Step.CONFLICT, rival.get().broker(), List.of())
+                : verdictOf(
+                        Step.LEAD,
+                        winner.broker(),
+                        BrokerLists.those(partition.replicas(), replica -> !mayFollow(replica, winner)));
+    }
+
+    private Stream<Log> answers() {
+        return partition.replicas().stream().flatMap(replica -> Stream.ofNullable(logs.get(replica)));
+    }
+
+    /// The most complete log of one history. Among equal ones, the log that has deleted the least wins.
+    private Optional<Log> best(boolean isForeign) {
+        var ends = answers()
+                .filter(log -> review.foreign().contains(log.broker()) == isForeign)
+                .map(Log::end)
+                .sorted(Comparator.comparing((LogEnd end) -> !review.holders().contains(end.broker()))
+                        .thenComparingLong(LogEnd::startOffset))
+                .toList();
+        return LogEnd.ranked(ends).stream().findFirst().map(end -> logs.get(end.broker()));
+    }
+
+    private static boolean holds(Log one, Log other) {
+        return one.equals(other) || (one.written().covers(other.written()) && !differ(one, other));
+    }
+
+    private static boolean differ(Log one, Log other) {
+        return !haveEqualBatch(one, other).orElse(true);
+    }
+
+    /// Empty if one of the two no longer has the batch.
+    private static Optional<Boolean> haveEqualBatch(Log one, Log other) {
+        long offset = commonEnd(one, other);
+        var first = one.checksums().get(offset);
+        var second = other.checksums().get(offset);
+        return first == null || second == null ? Optional.empty() : Optional.of(first.equals(second));
+    }
+
+    /// Whether truncation by epochs makes the replica's log a prefix of the leader's (R5).
+    private boolean mayFollow(BrokerId replica, Log leader) {
+        if (replica.equals(leader.broker())
+                || (!review.foreign().contains(replica) && !review.foreign().contains(leader.broker()))) {
+            return true;
+        }
+        var log = logs.get(replica);
+        if (log == null || !haveEqualBatch(leader, log).orElse(false)) {
+            return false;
+        }
+        // The replica may have begun an epoch without records that the leader's history began elsewhere.
+        var epochs = leader.end().epochs();
+        return log.written().equals(log.end())
+                || IntStream.range(0, epochs.size())
+                        .noneMatch(i -> epochs.get(i).epoch()
+                                        == log.end().epochs().getFirst().epoch()
+                                && leader.startOf(i) != log.startOf(0));
+    }
+
+    private Optional<Verdict> verdictOf(Step step, BrokerId broker, List<BrokerId> discarded) {
+        return Optional.of(new Verdict(id, partition.partitionEpoch(), step, broker, discarded));
+    }
+}

@@ -1,0 +1,66 @@
+package io.weirlog.metadata.controller;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.BrokerLists;
+import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.metadata.image.Recovery;
+import io.weirlog.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// The state of the open or the last recovery, as far as the metadata show it.
+///
+/// @param waitingFor the brokers that must start, unless an operator goes on without them
+/// @param comparing the partitions that wait for brokers, or whose logs are being compared
+/// @param conflicts the partitions of which an operator must choose a log
+/// @param lost the stopped partitions of which no broker in service has reported a log
+/// @param expiring the topics whose retention or compaction resumes at the end of the recovery
+public record RecoveryStatus(
+        Recovery recovery,
+        List<BrokerId> waitingFor,
+        List<TopicPartition> comparing,
+        List<TopicPartition> conflicts,
+        List<TopicPartition> lost,
+        List<TopicImage> expiring) {
+
+    public static RecoveryStatus of(MetadataImage image) {
+        var recovery = image.history().recovery();
+        var waitingFor = new TreeSet<>(recovery.awaited());
+        var comparing = new ArrayList<TopicPartition>();
+        var conflicts = new ArrayList<TopicPartition>();
+        var lost = new ArrayList<TopicPartition>();
+        for (var id : image.partitions(partition -> partition.review().isPending())) {
+            var partition = image.partition(id).orElseThrow();
+            var review = partition.review();
+            if (review.stage() == PartitionReview.Stage.CONFLICT) {
+                conflicts.add(id);
+            } else if (review.isStopped()
+                    && LogReview.isDue(image, partition)
+                    && review.holders().stream().noneMatch(holder -> LogChoice.isLive(image, holder))) {
+                lost.add(id);
+            } else {
+                comparing.add(id);
+                waitingFor.addAll(BrokerLists.those(
+                        partition.replicas(),
+                        replica -> review.isStopped()
+                                && partition.isHostedBy(replica)
+                                && !LogChoice.isLive(image, replica)
+                                && !recovery.excused().contains(replica)));
+            }
+        }
+        var expiring = image.topics().stream().filter(topic -> recovery.open() && expires(topic));
+        return new RecoveryStatus(recovery, List.copyOf(waitingFor), comparing, conflicts, lost, expiring.toList());
+    }
+
+    private static boolean expires(TopicImage topic) {
+        var configs = TopicConfigs.effective(topic.configs());
+        return configs.isCompacted()
+                || configs.limit(TopicConfigs.RETENTION_MS).isPresent()
+                || configs.limit(TopicConfigs.RETENTION_BYTES).isPresent()
+                || !configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
+    }
+}

@@ -1,0 +1,191 @@
+package io.weirlog.metadata.core;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.image.BrokerLists;
+import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.metadata.image.Recovery;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/// Begins eras, and opens and ends recoveries (ADR 40).
+///
+/// A recovery must not repeat an id or an epoch (M5), although no surviving node may know the last ones. So the
+/// counters jump to values that are derived from the time, and rise faster than a cluster uses them. A margin takes the
+/// place of a clock that is behind.
+final class HistoryRules {
+    /// Indexes stay below 2^53, so that JavaScript reads them exactly.
+    private static final long IDS_PER_MILLI = 1_000;
+    private static final long ID_MARGIN = 1L << 32;
+
+    /// Leader epochs have 31 bits. They count the seconds from 2020 to 2080.
+    private static final long CLOCK_MILLIS_MIN = 1_577_836_800_000L;
+    private static final long CLOCK_MILLIS_MAX = 3_471_292_800_000L;
+    private static final int EPOCH_MARGIN = 10_000;
+
+    private HistoryRules() {}
+
+    /// @param formerIndex of the command before this one
+    static Decision alter(MetadataState state, MetadataCommand.AlterHistory command, long formerIndex) {
+        var era = era(command.requestId(), formerIndex);
+        return switch (command.request()) {
+            case HistoryRequest.BeginEra() ->
+                done(
+                        state,
+                        List.of(new MetadataEvent.HistoryChanged(state.history().with(era, 0))));
+            case HistoryRequest.Open open -> open(state, open, era);
+            case HistoryRequest.Report report -> LogAdoption.of(state, report);
+            case HistoryRequest.Settle(var verdicts) -> settle(state, verdicts);
+            case HistoryRequest.Proceed() -> proceed(state);
+            case HistoryRequest.Choose(var id, var broker) ->
+                ReviewChange.of(state, id)
+                        .flatMap(change -> change.chosen(broker))
+                        .map(event -> done(state, List.of(event)))
+                        .orElseGet(() -> invalid("no recovery has stopped the partition, or broker " + broker
+                                + " has no replica of it in service"));
+            case HistoryRequest.End() -> end(state);
+        };
+    }
+
+    static History.Era era(RequestId request, long afterIndex) {
+        return new History.Era(
+                request.value().getMostSignificantBits() ^ request.value().getLeastSignificantBits(), afterIndex);
+    }
+
+    private static Decision open(MetadataState state, HistoryRequest.Open request, History.Era era) {
+        var history = state.history();
+        if (request.seen()
+                .filter(seen -> history.relationTo(seen, era.afterIndex()).isPast())
+                .isPresent()) {
+            return done(state, List.of());
+        }
+        boolean forced = request.seen().isEmpty();
+        long seenIndex = request.seen().map(HistoryPosition::index).orElse(0L);
+        var last = history.recovery();
+        if (last.open() && !forced && seenIndex < state.index()) {
+            var was = last.cause();
+            var cause = new Recovery.Cause(
+                    was.forced(), was.atMillis(), was.formerIndex(), Math.max(was.seenIndex(), seenIndex));
+            return changed(state, new Recovery(true, cause, last.awaited(), last.excused(), last.adopted()));
+        }
+        var excused = BrokerLists.those(last.excused(), broker -> !forced && !state.isLive(broker));
+        return jump(
+                state,
+                era,
+                new Recovery(
+                        true,
+                        new Recovery.Cause(forced, request.nowMillis(), era.afterIndex(), seenIndex),
+                        BrokerLists.those(state.brokers().keySet(), broker -> !excused.contains(broker)),
+                        excused,
+                        last.open() ? last.adopted() : Recovery.Adopted.NONE));
+    }
+
+    /// Broker epochs and the versions of archive heads are indexes, and coordinators and clients wait for indexes. So
+    /// the jump of the index covers all of them.
+    private static Decision jump(MetadataState state, History.Era era, Recovery recovery) {
+        var cause = recovery.cause();
+        long index = idAfter(Math.max(state.index(), cause.seenIndex()), cause);
+        var events = new ArrayList<MetadataEvent>();
+        events.add(new MetadataEvent.HistoryChanged(
+                state.history().with(era, index - state.index()).with(recovery)));
+        events.add(new MetadataEvent.ProducerIdsAllocated(idAfter(state.nextProducerId(), cause)));
+        for (var topic : state.topics().byNames()) {
+            for (var partition : topic.partitions()) {
+                events.add(new ReviewChange(state, topic, partition)
+                        .jumped(epochAfter(partition.leaderEpoch().value(), cause), index, cause.forced()));
+            }
+        }
+        return new Decision(events, new MetadataReply.Done(index));
+    }
+
+    private static long idAfter(long known, Recovery.Cause cause) {
+        long byClock = millis(cause) * IDS_PER_MILLI;
+        return byClock > known ? byClock : known + ID_MARGIN;
+    }
+
+    static LeaderEpoch epochAfter(int known, Recovery.Cause cause) {
+        int byClock = (int) ((millis(cause) - CLOCK_MILLIS_MIN) / 1_000);
+        // Elections can come faster than one a second, so a clock that is only just ahead does not suffice.
+        return new LeaderEpoch(Math.max(byClock, Math.addExact(known, EPOCH_MARGIN)));
+    }
+
+    private static long millis(Recovery.Cause cause) {
+        return Math.clamp(cause.atMillis(), CLOCK_MILLIS_MIN, CLOCK_MILLIS_MAX);
+    }
+
+    private static Decision settle(MetadataState state, List<HistoryRequest.Verdict> verdicts) {
+        if (verdicts.size() > HistoryRequest.ITEMS_MAX) {
+            return tooMany();
+        }
+        var events = new LinkedHashMap<TopicPartition, MetadataEvent>();
+        for (var verdict : verdicts) {
+            ReviewChange.of(state, verdict.id())
+                    .flatMap(change -> change.settled(verdict))
+                    .ifPresent(event -> events.putIfAbsent(verdict.id(), event));
+        }
+        return done(state, List.copyOf(events.values()));
+    }
+
+    /// A broker in service stays awaited: it reports within a second, or is fenced within a session.
+    private static Decision proceed(MetadataState state) {
+        if (!state.history().hasHadRecovery()) {
+            return invalid("no recovery is open");
+        }
+        var now = state.history().recovery();
+        return changed(
+                state,
+                new Recovery(
+                        now.open(),
+                        now.cause(),
+                        BrokerLists.those(now.awaited(), state::isLive),
+                        BrokerLists.those(state.brokers().keySet(), broker -> !state.isLive(broker)),
+                        now.adopted()));
+    }
+
+    private static Decision end(MetadataState state) {
+        var now = state.history().recovery();
+        if (!now.awaited().isEmpty()) {
+            return invalid("the brokers " + now.awaited()
+                    + " have not reported their logs: start them, or go on without them");
+        }
+        for (var topic : state.topics().byNames()) {
+            for (var partition : topic.partitions()) {
+                if (partition.review().stage() == PartitionReview.Stage.CONFLICT) {
+                    return invalid("two histories have written " + topic.name() + "-" + partition.partition()
+                            + ": choose one of its logs first");
+                }
+            }
+        }
+        return changed(state, new Recovery(false, now.cause(), List.of(), now.excused(), now.adopted()));
+    }
+
+    private static Decision changed(MetadataState state, Recovery recovery) {
+        var history = state.history().with(recovery);
+        return done(
+                state,
+                history.equals(state.history()) ? List.of() : List.of(new MetadataEvent.HistoryChanged(history)));
+    }
+
+    static Decision done(MetadataState state, List<MetadataEvent> events) {
+        return new Decision(events, new MetadataReply.Done(state.index()));
+    }
+
+    static Decision invalid(String message) {
+        return Decision.reject(RejectReason.INVALID_RECOVERY, message);
+    }
+
+    static Decision tooMany() {
+        return Decision.reject(
+                RejectReason.LIMIT_EXCEEDED,
+                "a step of a recovery names at most " + HistoryRequest.ITEMS_MAX + " logs");
+    }
+}

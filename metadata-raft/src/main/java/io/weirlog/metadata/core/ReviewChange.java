@@ -1,0 +1,211 @@
+package io.weirlog.metadata.core;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.command.Election;
+import io.weirlog.metadata.command.ElectionReason;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataEvent.PartitionChanged;
+import io.weirlog.metadata.image.BrokerLists;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.metadata.image.PartitionReview.Stage;
+import io.weirlog.metadata.image.Reassignment;
+import io.weirlog.metadata.image.TopicImage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Makes one change of a partition in a recovery. [PartitionReview] has the transition table.
+final class ReviewChange {
+    private final MetadataState state;
+    private final TopicImage topic;
+    private final PartitionImage before;
+    private List<BrokerId> replicas;
+    private Optional<Reassignment> reassignment;
+    private LeaderEpoch epoch;
+    private PartitionReview review;
+
+    ReviewChange(MetadataState state, TopicImage topic, PartitionImage before) {
+        this.state = state;
+        this.topic = topic;
+        this.before = before;
+        replicas = before.replicas();
+        reassignment = before.reassignment();
+        epoch = before.leaderEpoch();
+        review = before.review();
+    }
+
+    static Optional<ReviewChange> of(MetadataState state, TopicPartition id) {
+        return state.topics()
+                .byId(id.topicId())
+                .flatMap(topic ->
+                        topic.partition(id.partition()).map(partition -> new ReviewChange(state, topic, partition)));
+    }
+
+    /// A recovery opens.
+    PartitionChanged jumped(LeaderEpoch next, long partitionEpochMin, boolean forced) {
+        epoch = next;
+        if (forced) {
+            var stage = review.foreign().isEmpty() ? Stage.COLLECTING : Stage.STOPPED;
+            review = new PartitionReview(
+                    review.isStopped() ? review.stage() : stage,
+                    review.foreign(),
+                    List.of(),
+                    review.surplus(),
+                    review.discarded());
+        }
+        return event(Math.max(partitionEpochMin, before.partitionEpoch() + 1));
+    }
+
+    /// A broker has reported a log of the partition.
+    Optional<PartitionChanged> found(BrokerId broker, boolean isForeign, int lastEpoch) {
+        boolean isListed = replicas.contains(broker);
+        if (isListed && !state.isLive(broker)) {
+            stopForStartOf(isForeign);
+        }
+        // The position on a broker's disk may lag by a moment. A later epoch in its log shows the other history too.
+        boolean isOther = isForeign || (lastEpoch > epoch.value());
+        if ((!isOther && (!review.isStopped() || review.discarded().contains(broker)))
+                || (!isListed && replicas.size() >= MetadataLimits.REPLICAS_PER_PARTITION_MAX)) {
+            return changed();
+        }
+        if (!isListed) {
+            // The lost history has moved the partition further, so a move that was under way is obsolete.
+            replicas = BrokerLists.plus(replicas, broker);
+            reassignment = Optional.empty();
+            review = new PartitionReview(
+                    review.stage(),
+                    review.foreign(),
+                    review.holders(),
+                    review.surplus() + 1 + before.addingReplicas().size(),
+                    review.discarded());
+        }
+        if (isOther) {
+            review = review.with(
+                    review.stage() == Stage.COLLECTING ? review.foreign() : BrokerLists.plus(review.foreign(), broker),
+                    BrokerLists.minus(review.discarded(), broker));
+            if (before.leader().isEmpty() || before.inSyncReplicas().contains(broker)) {
+                stop();
+            }
+            if (lastEpoch >= epoch.value()) {
+                epoch = HistoryRules.epochAfter(
+                        lastEpoch, state.history().recovery().cause());
+            }
+        }
+        if (review.isStopped()) {
+            review = review.at(review.stage(), List.of(broker));
+        }
+        return changed();
+    }
+
+    /// A starting replica has reported all its logs, perhaps without one of this partition.
+    Optional<PartitionChanged> started(boolean isForeign) {
+        stopForStartOf(isForeign);
+        return changed();
+    }
+
+    /// The old metadata must not elect a starting replica while another log may have more.
+    private void stopForStartOf(boolean isForeign) {
+        if (before.leader().isEmpty() || (!isForeign && !review.foreign().isEmpty())) {
+            stop();
+        }
+    }
+
+    private void stop() {
+        if (!review.isStopped()) {
+            var recovery = state.history().recovery();
+            var trusted = BrokerLists.those(
+                    BrokerLists.union(before.inSyncReplicas(), before.eligibleLeaderReplicas()),
+                    replica -> !recovery.wantsReportOf(replica));
+            review = review.at(Stage.STOPPED, BrokerLists.union(trusted, review.foreign()));
+            epoch = epoch.next();
+        }
+    }
+
+    Optional<PartitionChanged> settled(HistoryRequest.Verdict verdict) {
+        if (verdict.partitionEpoch() != before.partitionEpoch()) {
+            return Optional.empty();
+        }
+        var broker = verdict.broker();
+        switch (verdict.step()) {
+            case LEAD -> {
+                return resumed(broker, verdict.discarded());
+            }
+            case ADMIT -> {
+                var foreign = BrokerLists.minus(review.foreign(), broker);
+                var discarded = BrokerLists.union(review.discarded(), verdict.discarded());
+                review = foreign.isEmpty() && !review.isStopped()
+                        ? PartitionReview.serving(foreign, discarded)
+                        : review.with(foreign, discarded);
+                epoch = epoch.next(); // A replica changes its role only with the epoch.
+            }
+            case STOP -> stop();
+            case CONFLICT -> {
+                stop();
+                review = review.at(Stage.CONFLICT, List.of());
+            }
+            case SET_ASIDE -> review = review.with(review.foreign(), BrokerLists.minus(review.discarded(), broker));
+        }
+        return changed();
+    }
+
+    /// An operator has chosen a log. Equal epochs of two histories may hold different records, so the other logs cannot
+    /// be truncated by their epochs then.
+    Optional<PartitionChanged> chosen(BrokerId leader) {
+        boolean isOneHistory =
+                review.stage() != Stage.CONFLICT && review.foreign().isEmpty();
+        return resumed(leader, isOneHistory ? List.of() : BrokerLists.minus(replicas, leader));
+    }
+
+    private Optional<PartitionChanged> resumed(BrokerId leader, List<BrokerId> discarded) {
+        if (!review.isStopped() || !before.isHostedBy(leader) || !state.isLive(leader)) {
+            return Optional.empty();
+        }
+        var replaced = replicas.stream()
+                .filter(replica -> reassignment.isEmpty()
+                        && !replica.equals(leader)
+                        && !review.holders().contains(replica))
+                .sorted(Comparator.comparing(state::isLive))
+                .limit(review.surplus())
+                .toList();
+        replicas = BrokerLists.those(replicas, replica -> !replaced.contains(replica));
+        review = PartitionReview.serving(List.of(), BrokerLists.union(review.discarded(), discarded));
+        return PartitionChange.uncleanElection(state, topic, Optional.of(leader))
+                .of(image(before.partitionEpoch()));
+    }
+
+    private Optional<PartitionChanged> changed() {
+        return review.equals(before.review()) && epoch.equals(before.leaderEpoch())
+                ? Optional.empty()
+                : Optional.of(event(before.partitionEpoch() + 1));
+    }
+
+    private PartitionChanged event(long partitionEpoch) {
+        var election = new Election(review.isStopped() ? ElectionReason.LEADER_GONE : ElectionReason.NEW_LIFE, true);
+        return new PartitionChanged(
+                topic.id(),
+                topic.name(),
+                image(partitionEpoch),
+                Optional.of(election).filter(_ -> epoch.isAfter(before.leaderEpoch())));
+    }
+
+    private PartitionImage image(long partitionEpoch) {
+        Predicate<BrokerId> isTrusted =
+                replica -> !review.isStopped() && !review.foreign().contains(replica);
+        return new PartitionImage(
+                before.partition(),
+                replicas,
+                BrokerLists.those(before.inSyncReplicas(), isTrusted),
+                before.leader().filter(isTrusted),
+                epoch,
+                partitionEpoch,
+                BrokerLists.those(before.eligibleLeaderReplicas(), isTrusted),
+                reassignment,
+                before.cleanSince(),
+                BrokerLists.those(before.lostPower(), isTrusted),
+                review);
+    }
+}

@@ -1,0 +1,82 @@
+package io.weirlog.metadata.image;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The identity of the metadata's history (ADR 40). Each active controller begins an era with a random id, so two
+/// continuations of the same copy differ from their first command on.
+///
+/// @param origin the id of the first era, which all copies of one quorum share
+/// @param eras the latest ones, oldest first; empty below feature level 4
+/// @param skipped the indexes that recoveries have skipped. A metadata index is the Raft log's index plus this number
+/// @param recovery the open recovery, or else the last one
+public record History(long origin, List<Era> eras, long skipped, Recovery recovery) {
+    public static final History NONE = new History(0, List.of(), 0, Recovery.NONE);
+    public static final int ERAS_MAX = 1_000;
+
+    /// @param afterIndex the last index of the era before
+    public record Era(long id, long afterIndex) {}
+
+    /// Where a position lies. If the metadata are known to be the newest, the last three all mean that they went back.
+    public enum Relation {
+        /// The position is a past or the present state of this history.
+        CONTAINED,
+        /// The position precedes the eras that are kept, and no recovery has followed it.
+        FORGOTTEN,
+        /// The position is later in the current era.
+        AHEAD,
+        /// The position has a higher index, in a later era or in another history.
+        UNKNOWN,
+        /// This history will never contain the position.
+        DIVERGED;
+
+        public boolean isPast() {
+            return this == CONTAINED || this == FORGOTTEN;
+        }
+    }
+
+    public History {
+        eras = List.copyOf(eras);
+    }
+
+    /// @param index that this history has reached
+    public Relation relationTo(HistoryPosition position, long index) {
+        long end = index;
+        for (var era : eras.reversed()) {
+            if (era.id() == position.era()) {
+                if (position.index() <= end) {
+                    return Relation.CONTAINED;
+                }
+                return era.equals(eras.getLast()) ? Relation.AHEAD : Relation.DIVERGED;
+            }
+            end = era.afterIndex();
+        }
+        if (position.index() > index) {
+            return Relation.UNKNOWN;
+        }
+        boolean isForgotten = eras.size() == ERAS_MAX
+                && position.origin() == origin
+                && position.index() <= end
+                && position.index() > skipped;
+        return isForgotten ? Relation.FORGOTTEN : Relation.DIVERGED;
+    }
+
+    /// Whether this history has had a later recovery than another one of the same quorum. The controllers' clocks
+    /// order two recoveries that did not know of each other.
+    public boolean supersedes(History other) {
+        return skipped > other.skipped && (origin == other.origin || other.eras.isEmpty());
+    }
+
+    public boolean hasHadRecovery() {
+        return skipped > 0;
+    }
+
+    public History with(Era next, long skippedIndexes) {
+        var kept = Stream.concat(eras.stream(), Stream.of(next)).skip(eras.size() < ERAS_MAX ? 0 : 1);
+        return new History(eras.isEmpty() ? next.id() : origin, kept.toList(), skipped + skippedIndexes, recovery);
+    }
+
+    public History with(Recovery changed) {
+        return new History(origin, eras, skipped, changed);
+    }
+}

@@ -1,0 +1,230 @@
+package io.weirlog.metadata.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.Commands;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.ElectionKind;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.controller.LogEnd;
+import io.weirlog.metadata.controller.LogReview;
+import io.weirlog.metadata.controller.RecoveryStatus;
+import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.PartitionReview;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class HistoryRulesTest {
+    private static final long NOW = 1_800_000_000_000L;
+    private final Cluster cluster = new Cluster();
+
+    HistoryRulesTest() {
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.register(1, 2, 3);
+        cluster.create("t", 2, Map.of("unclean.leader.election.enable", "true"));
+    }
+
+    private static MetadataCommand command(HistoryRequest request) {
+        return new MetadataCommand.AlterHistory(Commands.request(), request);
+    }
+
+    /// Leaves a gap before the command, as Raft's own entries do.
+    private static MetadataImage after(MetadataImage image, MetadataCommand command) {
+        return MetadataImage.of(
+                MetadataMachine.apply(image.state(), image.index() + 3, command).state());
+    }
+
+    private static MetadataCommand force(long millis) {
+        return command(new HistoryRequest.Open(Optional.empty(), millis));
+    }
+
+    private MetadataImage image() {
+        return MetadataImage.of(cluster.state());
+    }
+
+    private TopicPartition id() {
+        return new TopicPartition(cluster.topic().id(), 0);
+    }
+
+    private void report(int broker, boolean foreign, TopicPartition... ids) {
+        var logs = Stream.of(ids)
+                .map(id -> new HistoryRequest.FoundLog(id, "t", 7, 0, Map.of()))
+                .toList();
+        cluster.accepted(
+                command(new HistoryRequest.Report(new BrokerId(broker), cluster.epoch(broker), foreign, logs, true)));
+    }
+
+    /// @param records the checksum of every batch
+    /// @param epochs pairs of an epoch and its end, the latest first
+    private static LogReview.Log log(int broker, long records, int... epochs) {
+        var ends = IntStream.range(0, epochs.length / 2)
+                .mapToObj(i -> new LogEnd.EpochEnd(epochs[2 * i], epochs[2 * i + 1]))
+                .toList();
+        long end = ends.isEmpty() ? 0 : epochs[1];
+        return new LogReview.Log(
+                new LogEnd(new BrokerId(broker), 0, end, end, ends),
+                LongStream.rangeClosed(1, end).boxed().collect(Collectors.toMap(offset -> offset, _ -> records)));
+    }
+
+    private String review(LogReview.Log... logs) {
+        var byBroker = Stream.of(logs).collect(Collectors.toMap(log -> log.end().broker(), log -> log));
+        var verdict = new LogReview(image(), id(), byBroker).verdict();
+        cluster.accepted(command(new HistoryRequest.Settle(verdict.stream().toList())));
+        return verdict.map(one -> one.step() + " " + one.broker() + " " + one.discarded())
+                .orElse("waits");
+    }
+
+    private void secondBrokerReturnsFromAnotherHistory() {
+        cluster.fence(2);
+        cluster.accepted(command(new HistoryRequest.Open(Optional.of(new HistoryPosition(1, 2, 99)), NOW)));
+        report(2, true, id());
+        cluster.unfence(2);
+        report(1, false, id());
+    }
+
+    @Test
+    void twoContinuationsOfACopyDifferFromTheirFirstCommand() {
+        var copy = image();
+        cluster.fence(3);
+        var lost = image().position().orElseThrow();
+        var restored = after(copy, command(new HistoryRequest.BeginEra()));
+
+        assertEquals(History.Relation.AHEAD, copy.relationTo(lost));
+        assertEquals(
+                History.Relation.UNKNOWN, copy.relationTo(restored.position().orElseThrow()));
+        assertEquals(History.Relation.DIVERGED, restored.relationTo(lost));
+        assertEquals(
+                History.Relation.CONTAINED, restored.relationTo(copy.position().orElseThrow()));
+    }
+
+    @Test
+    void noAbsenceOpensARecovery() {
+        var seen = image().position();
+        for (int failovers = 0; failovers <= History.ERAS_MAX; failovers++) {
+            cluster.accepted(command(new HistoryRequest.BeginEra()));
+            assertFalse(
+                    after(image(), command(new HistoryRequest.Open(seen, NOW))).isRecovering());
+        }
+        assertEquals(History.ERAS_MAX, image().history().eras().size());
+    }
+
+    @Test
+    void countersJumpAgainForTheSameCopyAndWithAClockThatIsBehind() {
+        var first = after(image(), force(NOW));
+        for (var later : List.of(after(image(), force(NOW + 600_000)), after(first, force(0)))) {
+            var was = first.partition(id()).orElseThrow();
+            var is = later.partition(id()).orElseThrow();
+            assertTrue(later.index() > first.index() + 1_000_000);
+            assertTrue(later.state().nextProducerId() > first.state().nextProducerId() + 1_000_000);
+            assertTrue(is.leaderEpoch().value() > was.leaderEpoch().value() + 500);
+            assertTrue(is.partitionEpoch() > was.partitionEpoch() + 1_000_000);
+            assertTrue(later.history().supersedes(first.history()));
+        }
+        assertEquals(image().index() + 3, first.state().logIndex());
+    }
+
+    @Test
+    void aMovedReplicaIsAdoptedOnceNobodyIsAwaited() {
+        cluster.accepted(force(NOW));
+        cluster.fence(2);
+        report(1, true, id());
+        report(3, true, id());
+        assertEquals("waits", review(log(1, 5, 0, 30), log(3, 5, 7, 60, 0, 30)));
+        assertEquals(
+                RejectReason.INVALID_RECOVERY,
+                cluster.rejection(command(new HistoryRequest.End())).reason());
+
+        cluster.accepted(command(new HistoryRequest.Proceed()));
+
+        assertEquals("LEAD 3 []", review(log(1, 5, 0, 30), log(3, 5, 7, 60, 0, 30)));
+        assertEquals("[1, 3]", cluster.partition().replicas().toString());
+    }
+
+    @Test
+    void aPartitionWithoutAnyLogNeedsAnOperatorsElection() {
+        cluster.accepted(force(NOW));
+        IntStream.of(1, 2, 3).forEach(broker -> report(broker, true));
+        assertEquals("waits", review(log(1, 0), log(2, 0)));
+        assertEquals(List.of(id()), RecoveryStatus.of(image()).lost());
+
+        cluster.accepted(new MetadataCommand.ElectLeaders(
+                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(2))));
+
+        assertEquals(Optional.of(new BrokerId(2)), cluster.partition().leader());
+    }
+
+    @Test
+    void aLateLogThatTheLeaderCoversStopsNothing() {
+        secondBrokerReturnsFromAnotherHistory();
+        assertEquals(Optional.of(new BrokerId(1)), cluster.partition().leader());
+        assertEquals("ADMIT 2 []", review(log(1, 5, 1, 60, 0, 30), log(2, 5, 0, 30)));
+        assertEquals(PartitionReview.NONE, cluster.partition().review());
+    }
+
+    @Test
+    void aLateLogWithMoreLeadsAndAnEpochOfTheOtherHistoryDoesNotFollowIt() {
+        secondBrokerReturnsFromAnotherHistory();
+        report(3, false);
+        var logs = new LogReview.Log[] {log(1, 5, 1, 30, 0, 30), log(2, 5, 1, 60, 0, 45)};
+        assertEquals("STOP 2 []", review(logs));
+        assertEquals("LEAD 2 [1]", review(logs));
+    }
+
+    @Test
+    void otherRecordsUnderEqualEpochsNeedAChoice() {
+        secondBrokerReturnsFromAnotherHistory();
+        report(3, false);
+        var logs = new LogReview.Log[] {log(1, 5, 1, 60, 0, 30), log(2, 6, 1, 60, 0, 30)};
+        assertEquals("STOP 2 []", review(logs));
+        assertEquals("CONFLICT 1 []", review(logs));
+        cluster.restart(1);
+        cluster.accepted(new MetadataCommand.ElectLeaders(
+                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(1))));
+        cluster.rejection(command(new HistoryRequest.End()));
+        assertEquals(List.of(id()), RecoveryStatus.of(image()).conflicts());
+
+        cluster.accepted(command(new HistoryRequest.Choose(id(), new BrokerId(2))));
+
+        assertFalse(cluster.partition().isHostedBy(new BrokerId(1)));
+        assertFalse(after(image(), command(new HistoryRequest.End())).isRecovering());
+    }
+
+    @Test
+    void followersAndSnapshotsHaveTheStateOfAnyRecovery() throws Exception {
+        for (int seed = 0; seed < 40; seed++) {
+            var commands = new RandomOperations(seed);
+            var state = MetadataMachine.apply(
+                            MetadataState.EMPTY, 1, new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4))
+                    .state();
+            var followed = state;
+            for (int entry = 2; entry < 300; entry++) {
+                var command = commands.next(state);
+                if (command instanceof MetadataCommand.AlterHistory) {
+                    assertEquals(command, CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command))));
+                }
+                var applied = MetadataMachine.apply(state, state.indexOf(entry), command);
+                state = applied.state();
+                followed = followed.followed(state.index(), applied.events());
+            }
+            var restored = SnapshotCodec.decode(SnapshotCodec.encode(followed.withoutRequests()));
+            assertEquals(state.history(), restored.history());
+            assertEquals(SnapshotCodec.hash(state.withoutRequests()), SnapshotCodec.hash(restored));
+        }
+    }
+}

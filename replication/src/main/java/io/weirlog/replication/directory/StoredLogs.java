@@ -1,0 +1,83 @@
+package io.weirlog.replication.directory;
+
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionIdentity;
+import io.weirlog.log.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The logs on a broker's disks, whether or not the metadata list them. Every method waits for the disks.
+public final class StoredLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredLogs.class);
+    private static final Pattern NAME = Pattern.compile("(.+)-(0|[1-9][0-9]{0,8})");
+
+    private final Storage storage;
+    private final DataDirectories directories;
+
+    /// @param topic as the directory's name has it
+    public record Log(Path directory, String topic, TopicPartition id, Optional<LeaderEpoch> lastEpoch) {}
+
+    public StoredLogs(Storage storage, DataDirectories directories) {
+        this.storage = storage;
+        this.directories = directories;
+    }
+
+    /// Lists the logs that name their topic id, in the order of their paths.
+    ///
+    /// @throws IOException if one of them cannot be read: a recovery must not overlook it
+    public List<Log> all() throws IOException {
+        var logs = new ArrayList<Log>();
+        for (var directory : new TreeSet<>(directories.partitions())) {
+            read(directory).ifPresent(logs::add);
+        }
+        return logs;
+    }
+
+    public Optional<Log> read(Path directory) throws IOException {
+        var name = NAME.matcher(String.valueOf(directory.getFileName()));
+        var topic = PartitionIdentity.topicIdIn(storage, directory);
+        if (!name.matches() || topic.isEmpty()) {
+            return Optional.empty();
+        }
+        var id = new TopicPartition(topic.get(), Integer.parseInt(name.group(2)));
+        return Optional.of(new Log(directory, name.group(1), id, PartitionIdentity.lastEpochIn(storage, directory)));
+    }
+
+    /// Gives a log the directory name of another topic name, before any log is opened.
+    public void rename(Log log, String topic) throws IOException {
+        var target = log.directory().resolveSibling(new PartitionIdentity(topic, log.id()).directoryName());
+        storage.rename(log.directory(), target);
+        directories.renamed(log.directory(), target);
+        storage.syncDirectory(StorageFailures.folderOf(target));
+        LOG.warn("{} is {} now, because another topic has its name", log.directory(), target);
+    }
+
+    /// Whether no data directory can have a log under this name, even after a power failure.
+    public boolean isGone(String name) throws IOException {
+        var online = directories.online();
+        if (online.size() < directories.states().size()
+                || directories.uncertain().hasAbsentDirectory()) {
+            return false;
+        }
+        for (var folder : online) {
+            if (storage.exists(folder.resolve(name))) {
+                return false;
+            }
+            storage.syncDirectory(folder);
+        }
+        return true;
+    }
+
+    /// Lists the stray directories of a data directory.
+    public List<Path> strays(Path folder) {
+        return StrayDirectories.in(storage, folder).toList();
+    }
+}
