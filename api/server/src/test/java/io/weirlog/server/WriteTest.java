@@ -1,5 +1,6 @@
 package io.weirlog.server;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -78,10 +79,11 @@ class WriteTest {
     }
 
     @Test
-    void allPartitionsHaveItOnceHoweverOftenItIsSent() {
+    void allPartitionsHaveItOnceHoweverOftenItIsSent() throws InterruptedException {
         var request = request("once");
         var first = write(1, request);
-        assertTrue(first.getVisible());
+        // An answer waits only a second for the markers.
+        await(() -> first.getVisible() || write(1, request).getVisible());
         for (int node = 1; node <= 3; node++) {
             var again = write(node, request);
             assertTrue(again.getRepeated());

@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.snapshots.DuplicateLabelsException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.scheduler.TaskFailures;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// The one place where the meters of a node come together: those of the JVM and the process from the start, the rest
 /// from the parts that are given [#registry].
 public final class NodeMeters implements AutoCloseable {
+    private static final int SCRAPE_ATTEMPTS_MAX = 3;
+
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Runnable> refreshers = new CopyOnWriteArrayList<>();
     private final Set<String> tasks = ConcurrentHashMap.newKeySet();
@@ -62,7 +65,16 @@ public final class NodeMeters implements AutoCloseable {
 
     public String scrape() {
         refreshers.forEach(Runnable::run);
-        return registry.scrape();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return registry.scrape();
+            } catch (DuplicateLabelsException e) {
+                // A scrape can see both a meter and its replacement. Ratis replaces its gauges in each term.
+                if (attempt == SCRAPE_ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
     }
 
     @Override
