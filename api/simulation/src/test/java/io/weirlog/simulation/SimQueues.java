@@ -31,6 +31,7 @@ final class SimQueues implements Activity {
     static final int ATTEMPTS_MAX = 3;
     static final int LEASE_MILLIS = 600;
     private static final int WORKERS = 3;
+    private static final int LATE_TAKES_MAX = 60;
 
     private final ClusterSim cluster;
     private final Random random;
@@ -39,6 +40,7 @@ final class SimQueues implements Activity {
     private final QueueOracle oracle;
     private final List<SimInternalTopic> topics = new ArrayList<>();
     private Optional<String> unfinished = Optional.of("the queue cannot be created");
+    private int auditedJobs;
     private int threads;
     private boolean stopped;
 
@@ -185,6 +187,7 @@ final class SimQueues implements Activity {
                 1, () -> calls.queues().describeQueue(request).getSummary().getFigures());
         var jobs = calls.read(NAME);
         var outcomes = calls.read(OUTCOMES);
+        jobs.ifPresent(read -> auditedJobs = read.size());
         return figures.isEmpty() || jobs.isEmpty() || outcomes.isEmpty()
                 ? Optional.of("the queue or its topics cannot be read to their end")
                 : oracle.audit(figures.get(), jobs.get(), outcomes.get());
@@ -210,7 +213,15 @@ final class SimQueues implements Activity {
         if (isLeftWithoutReplicas()) {
             cluster.world.count("queue: left without replicas");
         } else {
+            int known = auditedJobs;
             var left = audit();
+            // The count of delayed jobs can miss one that moves between two steps. If its put got no answer either, it
+            // arrives after the workers have ended. The audit has checked that such a job is new.
+            var worker = new SimWorker(cluster, calls, oracle);
+            for (int takes = 0; auditedJobs > known && left.isPresent() && takes < LATE_TAKES_MAX; takes++) {
+                worker.work();
+                left = audit();
+            }
             ClusterOracle.check(left.isEmpty(), "Q3: at rest, %s", left.orElse(""));
         }
     }

@@ -130,10 +130,15 @@ final class SimTransactions implements Activity {
     /// Why transactions have not come to an end, while everything else has; empty if they have. They may take a
     /// timeout, and some time for the markers.
     private Optional<String> unended() {
+        restMicros = Math.min(restMicros, world.nowMicros());
+        // A transaction that cannot get its markers never ends, but its coordinator still stores the abort.
+        if ((lacksLeadersForMarkers() || isLeftWithoutCoordinators())
+                && world.nowMicros() < restMicros + SimTransactor.TIMEOUT_MILLIS_MAX * 1000L) {
+            return Optional.of("a transaction may still time out");
+        }
         if (isLeftWithoutCoordinators()) {
             return Optional.empty();
         }
-        restMicros = Math.min(restMicros, world.nowMicros());
         var unended = unendedTransaction()
                 .or(() -> cluster.partitionIds().stream()
                         .flatMap(id -> hanging(id).stream())
