@@ -23,6 +23,7 @@ import io.weirlog.v1.WriteResponse;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,7 +84,9 @@ class WriteTest {
         var request = request("once");
         var first = write(1, request);
         // An answer waits only a second for the markers.
-        await(() -> first.getVisible() || write(1, request).getVisible());
+        await(() -> first.getVisible()
+                || IntStream.range(0, PARTITIONS)
+                        .allMatch(partition -> committed(2, partition).contains("once")));
         for (int node = 1; node <= 3; node++) {
             var again = write(node, request);
             assertTrue(again.getRepeated());

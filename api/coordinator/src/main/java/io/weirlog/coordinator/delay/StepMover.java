@@ -31,6 +31,7 @@ public final class StepMover {
     private final Tally tally = new Tally();
 
     private boolean loaded;
+    private boolean backlogCounted;
     private OptionalLong awaitedOffset = OptionalLong.empty();
     private Optional<Move> inFlight = Optional.empty();
     private StepLog.Checkpoint stored = new StepLog.Checkpoint(0, 0);
@@ -62,6 +63,7 @@ public final class StepMover {
             return new Action.Wait(stable, WAIT_MILLIS_MAX);
         }
         count(stable);
+        backlogCounted |= countedOffset >= stable;
         if (nowMillis >= nextLookMillis || nextLookMillis - nowMillis > WAIT_MILLIS_MAX) {
             var move = plan(stable, nowMillis);
             if (!move.taken().isEmpty()
@@ -97,7 +99,11 @@ public final class StepMover {
         return stored;
     }
 
-    /// Too low until a new mover has read its backlog.
+    public boolean hasCountedBacklog() {
+        return backlogCounted;
+    }
+
+    /// The counts are too low until [#hasCountedBacklog].
     public List<Tally.Count> counts() {
         return tally.counts();
     }

@@ -78,6 +78,7 @@ final class DelaySim {
         final Step step;
         final int epoch;
         final StepMover mover;
+        final long inheritedEnd;
         boolean busy;
         long wakeOffset = -1;
         long wakeMillis;
@@ -85,6 +86,7 @@ final class DelaySim {
         Leader(Step step, int epoch) {
             this.step = step;
             this.epoch = epoch;
+            this.inheritedEnd = endOffset();
             this.mover = new StepMover(step.number, this, address -> target(address.topic()));
         }
 
@@ -144,6 +146,9 @@ final class DelaySim {
                     wakeMillis = nowMillis + millis;
                 }
             }
+            assertTrue(
+                    !mover.hasCountedBacklog() || stableOffset() >= inheritedEnd,
+                    "Q7: counted before the log is decided");
             step.start = Math.max(step.start, mover.checkpoint().cursor());
         }
     }

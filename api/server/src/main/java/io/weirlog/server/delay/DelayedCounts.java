@@ -1,5 +1,6 @@
 package io.weirlog.server.delay;
 
+import io.weirlog.coordinator.delay.StepMover;
 import io.weirlog.coordinator.delay.Tally;
 import io.weirlog.server.coordinator.Leadership;
 import java.util.List;
@@ -13,10 +14,15 @@ import java.util.stream.Collectors;
 public final class DelayedCounts {
     private final Map<Leadership, Step> steps = new ConcurrentHashMap<>();
 
-    private record Step(List<Tally.Count> counts, long droppedRecords) {}
+    private record Step(List<Tally.Count> counts, long droppedRecords, boolean complete) {}
 
-    public void report(Leadership step, List<Tally.Count> counts, long droppedRecords) {
-        steps.put(step, new Step(counts, droppedRecords));
+    public void report(Leadership step, StepMover mover) {
+        steps.put(step, new Step(mover.counts(), mover.checkpoint().droppedRecords(), mover.hasCountedBacklog()));
+    }
+
+    /// Returns false while a mover is reading its backlog, or cannot read it.
+    public boolean isComplete() {
+        return steps.values().stream().allMatch(Step::complete);
     }
 
     public void remove(Leadership step) {

@@ -77,7 +77,8 @@ public final class BrokerObservations {
                         request.toBuilder().setCaller(identity.callerTo(broker)).build()));
     }
 
-    /// Counts the delayed records of these topics in the whole cluster. Empty if a broker does not answer in time.
+    /// Counts the delayed records of these topics in the whole cluster. Empty if a broker does not answer in time,
+    /// or has not counted its records yet.
     public CompletableFuture<OptionalLong> delayedJobs(MetadataImage image, Collection<TopicId> topics) {
         var steps = DelayedTopic.TOPIC.in(image);
         if (steps.isEmpty()) {
@@ -86,7 +87,8 @@ public final class BrokerObservations {
         return askAll(image, Observed.OBSERVED_DELAYED_JOBS)
                 .thenApply(answers -> steps.get().partitions().stream()
                                 .allMatch(step -> step.leader()
-                                        .filter(leader -> answers.given().containsKey(leader))
+                                        .map(leader -> answers.given().get(leader))
+                                        .filter(answer -> !answer.getDelayedJobsIncomplete())
                                         .isPresent())
                         ? OptionalLong.of(topics.stream()
                                 .mapToLong(topic -> delayedJobs(answers.given().values(), topic))

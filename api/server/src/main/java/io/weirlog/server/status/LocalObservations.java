@@ -71,8 +71,9 @@ public final class LocalObservations {
             case OBSERVED_STORED_BYTES -> response.mergeFrom(quotas.storedBytes());
             case OBSERVED_USER_CONNECTIONS -> response.mergeFrom(quotas.connections());
             case OBSERVED_DELAYED_JOBS ->
-                response.putAllDelayedJobs(
-                        delayed.sum(count -> count.topicId().value().toString(), count -> count.records()));
+                response.setDelayedJobsIncomplete(!delayed.isComplete())
+                        .putAllDelayedJobs(
+                                delayed.sum(count -> count.topicId().value().toString(), count -> count.records()));
             case OBSERVED_LOAD -> response.setLoad(load.report(false));
             case OBSERVED_LOAD_DETAILS -> response.setLoad(load.report(true));
             case OBSERVED_UNSPECIFIED, UNRECOGNIZED -> {}

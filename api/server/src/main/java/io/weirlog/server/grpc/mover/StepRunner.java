@@ -67,6 +67,7 @@ final class StepRunner implements Runnable {
     @Override
     public void run() {
         try {
+            shared.counts().report(step, mover);
             int failures = 0;
             while (!isStopped()) {
                 try {
@@ -100,7 +101,7 @@ final class StepRunner implements Runnable {
             }
         } finally {
             shared.turns().release();
-            shared.counts().report(step, mover.counts(), mover.checkpoint().droppedRecords());
+            shared.counts().report(step, mover);
         }
         deleteMoved();
         if (action instanceof StepMover.Action.Wait(var offset, var millis) && offset >= log.stableOffset()) {
