@@ -1,14 +1,19 @@
 package io.weirlog.server.controller;
 
 import io.weirlog.internal.v1.Caller;
+import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.Submitter;
 import io.weirlog.metadata.codec.CommandCodec;
+import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.server.peer.NodeIdentity;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +29,40 @@ record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> 
     boolean knowsEraOf(Caller caller) {
         var relation = identity.relationTo(caller);
         return relation.isPast() || relation == History.Relation.AHEAD;
+    }
+
+    /// Answers a proposer whose era is unknown here. A starting broker sends no heartbeats yet, and would repeat its
+    /// proposal for ever. So it gets a final refusal, once a majority has confirmed that its history is lost.
+    CompletableFuture<Submission> refuse(Caller caller, ByteBuffer command) {
+        Submission unknown = new Submission.NotAppended(
+                "node " + identity.nodeId() + " does not have the metadata that the proposer has followed");
+        if (!isOfStart(command)) {
+            return CompletableFuture.completedFuture(unknown);
+        }
+        return newestIndex
+                .get()
+                .handle((_, failure) -> failure != null || knowsEraOf(caller)
+                        ? unknown
+                        : new Submission.Answered(
+                                new MetadataReply.Rejected(RejectReason.INVALID_RECOVERY, advice(caller))));
+    }
+
+    private static boolean isOfStart(ByteBuffer command) {
+        try {
+            var decoded = CommandCodec.decode(command);
+            return decoded instanceof MetadataCommand.RegisterBroker || decoded instanceof MetadataCommand.AlterHistory;
+        } catch (MalformedRecordException e) {
+            return false;
+        }
+    }
+
+    private static String advice(Caller caller) {
+        return "the controllers' metadata went back: broker " + caller.getFromNodeId()
+                + " has followed another history, up to index "
+                + HistoryPosition.parse(caller.getHistoryPosition())
+                        .orElseThrow()
+                        .index()
+                + ". Start it again, and it reports its logs for the recovery (M5)";
     }
 
     /// Passes a heartbeat on, or opens a recovery and stops its broker. Without a majority it does neither.
@@ -44,9 +83,7 @@ record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> 
                 var _ = quorum.submit(
                         CommandCodec.encode(new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), open)));
             }
-            stop.accept("the controllers' metadata went back: broker " + caller.getFromNodeId()
-                    + " has followed another history, up to index " + seen.index()
-                    + ". Start it again, and it reports its logs for the recovery (M5)");
+            stop.accept(advice(caller));
         });
     }
 }

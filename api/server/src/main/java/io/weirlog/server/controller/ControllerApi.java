@@ -69,8 +69,9 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         }
         var active = controllers.active();
         if (!histories.knowsEraOf(request.getCaller())) {
-            var reason = "node " + identity.nodeId() + " does not have the metadata that the proposer has followed";
-            answer(response, ProposalMessages.response(new Submission.NotAppended(reason)), active);
+            var _ = histories
+                    .refuse(request.getCaller(), request.getCommand().asReadOnlyByteBuffer())
+                    .thenAccept(submission -> answer(response, ProposalMessages.response(submission), active));
         } else if (active.equals(Optional.of(identity.nodeId()))) {
             var _ = controller
                     .submit(request.getCommand().toByteArray())
