@@ -74,6 +74,15 @@ final class BugPatches {
                         "io.weirlog.replication.directory.UncertainLogs", "hasAbsentDirectory", false));
             case SOUND_DIRECTORY_DISTRUSTED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.core.DirectoryRules", "isSound", false));
+            case LEADER_EPOCHS_REPEAT ->
+                List.of(former("io.weirlog.metadata.core.HistoryRules", "jump", "epochAfter", "nextEpoch"));
+            case FOUND_LOGS_NOT_ADOPTED -> List.of(new Patch.Skip("io.weirlog.metadata.core.LogAdoption", "adopt"));
+            case LATER_HISTORY_OVERRULED ->
+                List.of(new Patch.Returns("io.weirlog.metadata.controller.LogReview", "holds", true));
+            case HISTORIES_JOINED ->
+                List.of(new Patch.Returns("io.weirlog.metadata.image.History$Relation", "isPast", true));
+            case RETENTION_IN_RECOVERY -> List.of(new Patch.Returns("io.weirlog.log.LogConfig", "keepsAll", false));
+            case REMOVED_LOG_KEPT -> List.of(new Patch.Skip("io.weirlog.replication.LogDisposal", "deleteRemoved"));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
                 List.of(new Patch.Skip("io.weirlog.server.partition.FormerLogs", "afterSnapshot"));
             case CRASHED_REPLICAS_LEAVE ->

@@ -71,7 +71,7 @@ final class BugSeeds {
             case Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES -> -2;
             case Workload.COMPACTION -> 1;
             case Workload _ -> 6;
-            case Fault.UNCLEAN_ELECTION -> 5;
+            case Fault.UNCLEAN_ELECTION, Fault.FORCE_SINGLE, Fault.OLDER_NODES -> 5;
             case Fault fault when Fault.LAST.contains(fault) || fault == Fault.HANGS -> 3;
             case Operation _, Fault _ -> 1;
         };
@@ -123,6 +123,13 @@ final class BugSeeds {
                 plan.has(Fault.CRASH_AROUND_MOVE) && plan.replicas() < plan.nodes() && !syncs(plan);
             case ABSENT_DIRECTORY_TAKEN_FOR_EMPTY, SOUND_DIRECTORY_DISTRUSTED ->
                 plan.has(Fault.DIRECTORY_LEFT_OUT) && needsAll(plan) && syncs(plan);
+            case PRODUCER_IDS_REPEAT, HISTORIES_JOINED, RETENTION_IN_RECOVERY -> plan.has(Fault.FORCE_SINGLE);
+            case LEADER_EPOCHS_REPEAT -> plan.has(Fault.FORCE_SINGLE) && plan.has(LONE_LEADER);
+            case FOUND_LOGS_NOT_ADOPTED ->
+                plan.has(Fault.FORCE_SINGLE) && plan.has(Operation.BROKER_MOVES) && plan.nodes() >= 2 * plan.replicas();
+            case LATER_HISTORY_OVERRULED -> plan.has(Fault.OLDER_NODES) && !needsAll(plan);
+            case REMOVED_LOG_KEPT ->
+                commitsInAbsence(plan) && plan.has(Operation.BROKER_MOVES) && plan.replicas() < plan.nodes();
             case SHORT_LOG_TRUSTED -> plan.has(Fault.LOST_FOLDER) && needsAll(plan);
             case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK) && needsAll(plan);
             default ->

@@ -36,9 +36,14 @@ final class BuggySwitches extends SimSwitches {
         return bug == Bug.WIPED_DISK_KEEPS_IDENTITY ? before : super.directoriesOfWipedDisk(before, fresh);
     }
 
-    /// Only where the leader goes on: elsewhere the epoch rises because of that.
     @Override
     protected MetadataEvent decided(MetadataEvent event, MetadataState before) {
+        if (bug == Bug.PRODUCER_IDS_REPEAT
+                && event instanceof MetadataEvent.ProducerIdsAllocated(var next)
+                && next > Integer.MAX_VALUE) {
+            return new MetadataEvent.ProducerIdsAllocated(before.nextProducerId() + 1);
+        }
+        // The epoch stays only where the leader goes on: elsewhere it rises because of that.
         if (bug != Bug.LET_GO_WITHIN_EPOCH
                 || !(event instanceof MetadataEvent.PartitionChanged(var id, var name, var after, var election))
                 || election.filter(one -> one.reason() == ElectionReason.REASSIGNED)

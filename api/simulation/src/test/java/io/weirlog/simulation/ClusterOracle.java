@@ -17,6 +17,7 @@ final class ClusterOracle {
     final WriterOracle writers;
     final ReaderOracle readers;
     final EndOracle end;
+    final RecoveryOracle recovery;
     private final ClusterSim cluster;
     private final List<PartitionTruth> truths = new ArrayList<>();
 
@@ -36,6 +37,7 @@ final class ClusterOracle {
         this.writers = new WriterOracle(cluster);
         this.readers = new ReaderOracle(cluster);
         this.end = new EndOracle(cluster);
+        this.recovery = new RecoveryOracle(cluster);
         for (var i = 0; i < SimPlan.PARTITIONS_MAX; i++) {
             truths.add(new PartitionTruth());
         }

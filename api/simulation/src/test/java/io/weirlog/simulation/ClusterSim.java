@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.FeatureRange;
@@ -41,6 +42,7 @@ public final class ClusterSim {
     final SimFaults faults;
     final SimLosses losses;
     final SimLeftOutDirectory leftOut;
+    final SimRollback rollback;
     final SimDamage damage;
     final SimHangs hangs;
     final SimRot rot;
@@ -57,7 +59,7 @@ public final class ClusterSim {
     private boolean atRest;
     private boolean anyWiped;
     private int firstLevel;
-    private long lastStartMicros;
+    private long lastOutageMicros;
 
     ClusterSim(long seed, SimSwitches switches, Optional<PrintStream> story) {
         this.world = new SimWorld(seed, story);
@@ -77,6 +79,7 @@ public final class ClusterSim {
         this.faults = new SimFaults(this);
         this.losses = new SimLosses(this);
         this.leftOut = new SimLeftOutDirectory(this);
+        this.rollback = new SimRollback(this);
         this.damage = new SimDamage(this);
         this.hangs = new SimHangs(this);
         this.rot = new SimRot(this);
@@ -102,13 +105,12 @@ public final class ClusterSim {
         return partitionIds;
     }
 
+    /// A partition that a rollback has taken keeps its last image until it is adopted.
     PartitionImage latestPartition(TopicPartition id) {
-        return metadata.latest()
-                .topics()
-                .byId(id.topicId())
-                .orElseThrow()
-                .partitions()
-                .get(id.partition());
+        return MetadataImage.of(metadata.latest())
+                .partition(id)
+                .or(() -> metadata.lost().flatMap(lost -> MetadataImage.of(lost).partition(id)))
+                .orElseThrow();
     }
 
     /// Where a client goes that knows the metadata, and now and then one that does not.
@@ -122,8 +124,10 @@ public final class ClusterSim {
     }
 
     void partitionAdded(TopicPartition id) {
-        partitionIds.add(id);
-        activities.forEach(activity -> activity.startOn(id));
+        if (!partitionIds.contains(id)) {
+            partitionIds.add(id);
+            activities.forEach(activity -> activity.startOn(id));
+        }
     }
 
     List<Activity> activities() {
@@ -186,13 +190,13 @@ public final class ClusterSim {
         anyWiped = true;
     }
 
-    void nodeStarted() {
-        lastStartMicros = world.nowMicros();
+    void noteOutage() {
+        lastOutageMicros = world.nowMicros();
     }
 
-    /// When the faults stopped. A broker that is down is a fault too.
+    /// When the faults stopped. A broker that is down is a fault too, and so is a recovery.
     long lastFaultMicros() {
-        return Math.max(plan.calmMicros(), lastStartMicros);
+        return Math.max(plan.calmMicros(), lastOutageMicros);
     }
 
     void nodeEnded(SimNode node) {
@@ -223,6 +227,9 @@ public final class ClusterSim {
         Stream.of(Operation.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         Stream.of(Workload.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         activities.add(new SimCommittedReaders(this));
+        if (plan.rollsBack()) {
+            activities.addAll(List.of(rollback, new SimExpiringTopic(this)));
+        }
         new SimSetUp(this).setUp();
         firstLevel = metadata.latest().featureLevel();
         nodes.forEach(SimNode::start);
@@ -239,6 +246,7 @@ public final class ClusterSim {
         activities.forEach(Activity::calm);
         var rest = new SimRest(this);
         rest.restartWhereDisksFailed();
+        rollback.awaitRecovery();
         runFor(plan.scaled(2_000_000));
         plan.among(Fault.LAST).forEach(new SimLastFault(this)::endAllAndMissSome);
         if (plan.has(Fault.LAST_KILL)) {
@@ -268,6 +276,7 @@ public final class ClusterSim {
     boolean isLeftWithoutReplicas(PartitionImage image) {
         return image.inSyncReplicas().isEmpty()
                 && image.eligibleLeaderReplicas().isEmpty()
+                && !image.review().isPending()
                 && (anyWiped || firstLevel == FeatureRange.FIRST_LEVEL || plan.durability() == Durability.PAGE_CACHE);
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.simulation;
 
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -33,7 +34,33 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     "compacted start",
                     Set.of(Workload.COMPACTION),
                     Set.of(Operation.RECORD_DELETIONS),
-                    "brokers refuse to delete records of a compacted topic"));
+                    "brokers refuse to delete records of a compacted topic"),
+            new Exclusion(
+                    "one rollback",
+                    Set.of(Fault.FORCE_SINGLE),
+                    Set.of(Fault.OLDER_NODES),
+                    "the model of the quorum keeps one lost history"),
+            new Exclusion(
+                    "archive's history",
+                    Fault.ROLLBACKS,
+                    union(Fault.OF_STORE, Workload.ARCHIVE, Operation.TOPIC_RESTORES),
+                    "the heads of the archive go back with the metadata, and a recovery does not rebuild them"),
+            new Exclusion(
+                    "loss beside a rollback",
+                    Fault.ROLLBACKS,
+                    union(Fault.LOSSES, Fault.WIPE, Fault.DAMAGED_TAIL, Fault.BATCH_BITS, Fault.UNCLEAN_ELECTION),
+                    "these may take the last copy of a record, and the oracles cannot tell that from a faulty recovery"),
+            new Exclusion(
+                    "two histories",
+                    Set.of(Fault.OLDER_NODES),
+                    EnumSet.range(Workload.GROUPS, Workload.QUEUES),
+                    "the oracles follow a lost history only in the main topic, and only in a log without gaps"));
+
+    private static Set<Ingredient> union(Set<Fault> faults, Ingredient... more) {
+        var all = new LinkedHashSet<Ingredient>(faults);
+        all.addAll(List.of(more));
+        return all;
+    }
 
     static boolean separates(Ingredient one, Ingredient other) {
         return ALL.stream().anyMatch(each -> each.names(one, other) || each.names(other, one));

@@ -64,6 +64,12 @@ enum Fault implements Ingredient {
     DIRECTORY_LEFT_OUT,
     /// All data directories are put back from an older copy.
     OLDER_DISK,
+    /// A lagging voter goes on alone, and the operator waits for all brokers. No record may be lost.
+    FORCE_SINGLE,
+    /// The metadata and any brokers but one are put back from older copies, with or without `force-single`. The
+    /// operator may go on without absent brokers. Two histories can then write one partition.
+    OLDER_NODES,
+
     /// Every call to the store fails.
     STORE_OUTAGE,
     /// Some calls fail: before their effect, after it, or with an effect much later.
@@ -84,6 +90,9 @@ enum Fault implements Ingredient {
     static final Set<Fault> ROT = EnumSet.range(BATCH_BITS, READ_ERRORS);
     /// See [SimLosses].
     static final Set<Fault> LOSSES = EnumSet.range(LOST_FOLDER, OLDER_DISK);
+    /// See [SimRollback].
+    static final Set<Fault> ROLLBACKS = EnumSet.of(FORCE_SINGLE, OLDER_NODES);
+
     /// See [SimStore]. They take effect only in a run with an archive.
     static final Set<Fault> OF_STORE = EnumSet.range(STORE_OUTAGE, STORE_GARBLED);
     /// See [SimLastFault].

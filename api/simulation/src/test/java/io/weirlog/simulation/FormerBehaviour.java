@@ -1,9 +1,11 @@
 package io.weirlog.simulation;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.group.LastTransaction;
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.Recovery;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.partition.PartitionView;
 import java.util.Optional;
@@ -23,6 +25,11 @@ public final class FormerBehaviour {
     /// [io.weirlog.replication.core.Bug#CRASHED_REPLICAS_LEAVE]
     public static boolean isInNoLevel(Object feature, int featureLevel) {
         return false;
+    }
+
+    /// [io.weirlog.replication.core.Bug#LEADER_EPOCHS_REPEAT]
+    public static LeaderEpoch nextEpoch(int known, Recovery.Cause cause) {
+        return new LeaderEpoch(known + 1);
     }
 
     /// [io.weirlog.replication.core.Bug#UNLIMITED_MOVES_STAND_STILL]

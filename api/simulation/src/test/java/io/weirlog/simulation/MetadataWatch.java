@@ -24,8 +24,7 @@ final class MetadataWatch {
     }
 
     void committed(MetadataState state, List<MetadataEvent> events) {
-        ClusterOracle.check(
-                !state.history().hasHadRecovery(), "M5: a recovery opens, but the metadata never went back");
+        cluster.oracle.recovery.committed(state);
         cluster.archive.ifPresent(archive -> archive.oracle.committed(state));
         for (var event : events) {
             if (event instanceof MetadataEvent.PartitionsCreated(var topic, var _, var added)
@@ -38,7 +37,7 @@ final class MetadataWatch {
                 checkPace(partition.partition());
                 change.election().ifPresent(election -> {
                     world.count("election: " + election.reason().name());
-                    if (isOfEligibleReplica(partition)) {
+                    if (!state.history().recovery().open() && isOfEligibleReplica(partition)) {
                         world.count("election of an eligible replica outside of the in-sync set");
                     }
                     if (!election.clean() && mayLoseRecords(partition)) {

@@ -26,6 +26,17 @@ final class PartitionTruth {
     /// event its watermark may have risen, and then only its followers tell.
     int silencedEpoch = -1;
 
+    /// From now on two histories may write the partition, and only [RecoveryOracle] judges their leaders.
+    void fork() {
+        uncleanEpoch = Integer.MAX_VALUE;
+        uncleanTakenOver = false;
+        acknowledged.clear();
+    }
+
+    boolean isForked() {
+        return uncleanEpoch == Integer.MAX_VALUE;
+    }
+
     boolean hadUncleanElection() {
         return uncleanEpoch >= 0;
     }

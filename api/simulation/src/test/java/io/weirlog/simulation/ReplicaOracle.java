@@ -179,7 +179,10 @@ final class ReplicaOracle {
         cluster.world.say(() -> copy + " leads epoch " + epoch + " from "
                 + view.log().logEndOffset() + ", watermark " + view.highWatermark());
         var other = truth.leaders.putIfAbsent(epoch.value(), name);
-        check(other == null || other.equals(name), "R3: %s and %s lead in epoch %s", other, name, epoch);
+        // Older metadata repeat epochs until they are noticed.
+        var mayRepeat =
+                truth.isForked() && !copy.life().feed().image().history().hasHadRecovery();
+        check(other == null || other.equals(name) || mayRepeat, "R3: %s and %s lead in epoch %s", other, name, epoch);
         if (!truth.uncleanTakenOver && epoch.value() >= truth.uncleanEpoch) {
             takeOver(copy, view.log(), truth);
         }
@@ -188,6 +191,14 @@ final class ReplicaOracle {
             checkComplete(copy, view.log(), epoch, "is elected");
             cluster.tier.ifPresent(tier -> tier.leads(copy, view.log(), tier.truth(copy.id())));
         }
+    }
+
+    /// Ends a [fork][PartitionTruth#fork]: the history of this leader is the committed one from now on.
+    void resume(Copy copy, PartitionView.Leading view) {
+        var truth = truth(copy.id());
+        truth.uncleanEpoch = view.epoch().value();
+        takeOver(copy, view.log(), truth);
+        leaderWatermark(copy, view.epoch(), view.log(), view.highWatermark());
     }
 
     /// An unclean election has given up what its leader does not have.

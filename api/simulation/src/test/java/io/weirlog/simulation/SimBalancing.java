@@ -119,6 +119,9 @@ final class SimBalancing implements Activity {
 
     @Override
     public void check() {
+        if (cluster.oracle.recovery.hasAdoptedLogs()) {
+            return; // An adopted log adds a replica, on any broker.
+        }
         var image = image();
         factors.forEach((id, factor) -> image.topic(id).stream()
                 .flatMap(topic -> topic.partitions().stream())

@@ -19,7 +19,7 @@ final class SimController {
     private static final long EAGER_MILLIS = 50;
     private static final int LIVES_MAX = 1_000_000;
 
-    final SimControllerTasks tasks;
+    SimControllerTasks tasks;
     private final ClusterSim cluster;
     private final BrokerLiveness liveness;
     private final LateReplicas late;
@@ -31,8 +31,18 @@ final class SimController {
         this.liveness = new BrokerLiveness(
                 new BrokerLiveness.Times(cluster.plan.sessionMillis(), BROKEN_STREAM_GRACE_MILLIS, EAGER_MILLIS));
         this.late = new LateReplicas(cluster.plan.sessionMillis());
-        this.tasks = new SimControllerTasks(
-                cluster, () -> active ? new QuorumRole.Active(term) : new QuorumRole.Searching());
+        this.tasks = new SimControllerTasks(cluster, this::role);
+    }
+
+    private QuorumRole role() {
+        return active ? new QuorumRole.Active(term) : new QuorumRole.Searching();
+    }
+
+    /// A new process takes over after some time, and knows only the metadata.
+    void replaceIn(long micros) {
+        changesFor(micros);
+        tasks.end();
+        tasks = new SimControllerTasks(cluster, this::role);
     }
 
     void start() {
@@ -61,6 +71,13 @@ final class SimController {
     }
 
     void heard(SimLife life, BrokerEpoch epoch, long appliedIndex) {
+        tasks.enter(() -> tasks.histories.heartbeat(
+                life.identity(),
+                () -> admitted(life, epoch, appliedIndex),
+                () -> cluster.world.after(0, () -> restart(stream(life)))));
+    }
+
+    private void admitted(SimLife life, BrokerEpoch epoch, long appliedIndex) {
         step(new Event.Heard(
                 stream(life),
                 nowMillis(),
@@ -126,8 +143,8 @@ final class SimController {
         }
     }
 
-    /// Another life was registered after this one, by a command that was late. The process stops, and whoever
-    /// watches it starts it again.
+    /// The broker follows a lost history, or a late command has registered another life. The process stops, and its
+    /// supervisor starts it again.
     private void restart(long stream) {
         var node = cluster.node((int) (stream / LIVES_MAX));
         if (node.life().filter(life -> stream(life) == stream).isPresent()) {

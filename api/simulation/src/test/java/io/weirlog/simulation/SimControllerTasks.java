@@ -13,6 +13,7 @@ import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
 import io.weirlog.server.config.LiveConfig;
+import io.weirlog.server.controller.HistoryPort;
 import io.weirlog.server.controller.InternalTopicMaintenance;
 import io.weirlog.server.controller.LogElector;
 import io.weirlog.server.peer.BrokerFanOut;
@@ -37,36 +38,55 @@ final class SimControllerTasks extends SimHost {
 
     final SimFeed feed;
     final LiveConfig config;
+    final HistoryPort histories;
+    private final NodeIdentity identity = new NodeIdentity("simulated", new BrokerId(NODE), this::latest);
+    private boolean over;
 
     private Optional<LogElector> elector = Optional.empty();
 
     SimControllerTasks(ClusterSim cluster, Supplier<QuorumRole> role) {
-        super(cluster, "controller");
+        super(cluster, "controller." + cluster.metadata.length());
+        histories = new HistoryPort(identity, this::submit);
         feed = new SimFeed(this, cluster.metadata, random(), 0);
         config = new LiveConfig(SimConfigs.of(NODE, cluster.plan));
         spawn(() -> start(role));
     }
 
     private void start(Supplier<QuorumRole> role) {
-        var identity = new NodeIdentity("simulated", new BrokerId(NODE));
         var connections = new NodeConnections(NodeTls.off(new SimpleMeterRegistry()), Runnable::run);
         var brokers = new BalanceCalls(identity, new BrokerFanOut(identity, connections, this::spawn));
         var _ = config.follow(feed);
         var _ = new InternalTopicMaintenance(role, this::submit, feed, TOPIC_CHECK_INTERVAL);
         var _ = new Rebalancer(role, this::submitBalancing, feed, brokers, config);
-        Supplier<MetadataImage> latest = () -> MetadataImage.of(cluster.metadata.latest());
         var probes = new LogProbes(identity, new BrokerFanOut(identity, connections, this::spawn));
-        var _ = new LogReviewer(role, new EraGate(role, this::submit, latest), latest, probes);
+        var _ = new LogReviewer(role, new EraGate(role, this::submit, this::latest), this::latest, probes);
         var logs = new LogReports(identity, connections, this::spawn);
         elector = Optional.of(new LogElector(
                 cluster.plan.sessionMillis(),
-                latest,
+                this::latest,
                 (broker, ids, waitMax) -> logs.of(
                         broker,
                         ids.stream().filter(cluster.comparisons::isReported).toList(),
                         waitMax),
                 command -> submit(CommandCodec.encode(command)),
                 cluster.world::nowMillis));
+    }
+
+    private MetadataImage latest() {
+        return MetadataImage.of(cluster.metadata.latest());
+    }
+
+    void end() {
+        over = true;
+    }
+
+    @Override
+    public void after(long micros, Runnable task) {
+        super.after(micros, () -> {
+            if (!over) {
+                task.run();
+            }
+        });
     }
 
     /// Empty until this process has started.

@@ -4,6 +4,7 @@ import io.weirlog.coordinator.group.Subscription;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
+import io.weirlog.metadata.image.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -56,10 +57,21 @@ final class SimFeed implements MetadataFeed {
 
     /// This node's copy of the log reaches up to there.
     void reached(int newPosition) {
-        if (newPosition > position) {
+        if (newPosition > position && (!metadata.wentBack(position, newPosition) || mayFollowRollback())) {
             position = newPosition;
             dispatch();
         }
+    }
+
+    /// A controller sends changes only to a follower whose position its history contains.
+    private boolean mayFollowRollback() {
+        var isContained = relationIn(MetadataImage.of(metadata.latest())).isPast();
+        ClusterOracle.check(!isContained || !metadata.isLost(position), "M5: %s joins two histories", host);
+        return isContained;
+    }
+
+    History.Relation relationIn(MetadataImage other) {
+        return image().position().map(other::relationTo).orElse(History.Relation.CONTAINED);
     }
 
     /// Tells the listeners nothing until then, as if one of them were slow.
@@ -94,7 +106,9 @@ final class SimFeed implements MetadataFeed {
         var upTo = position;
         var missed = upTo - told.upTo;
         // Who is far behind is hardly told each event.
-        if (told.upTo == NOTHING_YET || (missed > 1 && random.nextInt(missed > 5 ? 2 : 4) == 0)) {
+        if (told.upTo == NOTHING_YET
+                || metadata.wentBack(told.upTo, upTo)
+                || (missed > 1 && random.nextInt(missed > 5 ? 2 : 4) == 0)) {
             host.cluster.world.count(told.upTo == NOTHING_YET ? "first snapshot" : "snapshot in place of events");
             told.upTo = upTo;
             told.listener.onSnapshot(MetadataImage.of(metadata.at(upTo)));

@@ -9,6 +9,7 @@ import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
@@ -21,6 +22,7 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.group.CoordinatorPort;
 import io.weirlog.server.grpc.consume.ReadPort;
 import io.weirlog.server.node.BrokerPort;
+import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.simulation.runtime.SimExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,6 +88,10 @@ final class SimLife extends SimHost {
 
     BrokerId id() {
         return node.id();
+    }
+
+    NodeIdentity identity() {
+        return quorum.identity;
     }
 
     SimWorld world() {
@@ -326,6 +332,9 @@ final class SimLife extends SimHost {
         var _ = client().propose(command).whenComplete((reply, failure) -> {
             if (reply instanceof MetadataReply.BrokerRegistered(var registered, var index)) {
                 registered(registered, index);
+            } else if (reply instanceof MetadataReply.Rejected(var reason, var _)
+                    && reason == RejectReason.INVALID_RECOVERY) {
+                after(0, node::kill);
             } else {
                 after(100_000, () -> register(failure == null ? cluster.metadata.newRequest() : request));
             }
@@ -336,7 +345,11 @@ final class SimLife extends SimHost {
         try {
             return broker().recovery().reportAtStart(registered);
         } catch (IOException | NodeStartException e) {
-            throw new ClusterOracle.Violation("n" + number() + " cannot report its logs: " + e);
+            // The start fails on a read error, or if a late command has ended the recovery or this registration.
+            world().say(() -> this + " cannot report its logs: " + e);
+            world().count("start that cannot report its logs");
+            after(0, node::kill);
+            return false;
         }
     }
 
@@ -350,11 +363,12 @@ final class SimLife extends SimHost {
         registeredIndex = index;
         node.registered(registered);
         world().say(() -> "n" + number() + " is registered in epoch " + registered);
+        var removed = new RemovedLogs(this);
         broker().registered(registered);
-        awaitOpen();
+        awaitOpen(removed);
     }
 
-    private void awaitOpen() {
+    private void awaitOpen(RemovedLogs removed) {
         if (stopping) {
             return; // A node gives up its start before it closes anything.
         }
@@ -367,9 +381,10 @@ final class SimLife extends SimHost {
                     && partitions().assignments().awaitOpen(hosted, 0)) {
                 partitions().recovered();
                 opened = true;
+                removed.checkDeleted();
                 broker().inService();
             } else {
-                after(20_000, this::awaitOpen);
+                after(20_000, () -> awaitOpen(removed));
             }
         } catch (InterruptedException e) {
             throw new IllegalStateException("nobody interrupts", e);

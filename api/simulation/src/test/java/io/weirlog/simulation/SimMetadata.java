@@ -8,6 +8,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -29,6 +30,10 @@ final class SimMetadata {
     private final BiConsumer<MetadataState, List<MetadataEvent>> committed;
     private Predicate<MetadataCommand> intercepted = _ -> false;
     private LongSupplier interception = () -> 0;
+    /// The positions between these two are those of a lost history.
+    private int keptPosition = Integer.MAX_VALUE;
+
+    private int rollbackPosition = Integer.MAX_VALUE;
     private boolean lossy;
     private long awayUntilMicros;
     private long requests;
@@ -75,6 +80,29 @@ final class SimMetadata {
 
     int length() {
         return history.size();
+    }
+
+    /// Continues from an earlier position. The lost states keep their positions, because brokers still follow them.
+    ///
+    /// @param first the command with which the new history begins
+    void rollBack(int position, MetadataCommand first) {
+        keptPosition = position;
+        rollbackPosition = length();
+        apply(at(position), first);
+    }
+
+    /// Whether the metadata went back between two positions, so that no events lead from one to the other.
+    boolean wentBack(int from, int to) {
+        return from < rollbackPosition && to >= rollbackPosition;
+    }
+
+    boolean isLost(int position) {
+        return position > keptPosition && position < rollbackPosition;
+    }
+
+    /// The last state of the lost history.
+    Optional<MetadataState> lost() {
+        return rollbackPosition < length() ? Optional.of(at(rollbackPosition - 1)) : Optional.empty();
     }
 
     RequestId newRequest() {
@@ -135,10 +163,10 @@ final class SimMetadata {
         if (lateMicros == 0) {
             send(command, answer);
         } else if (random.nextBoolean()) {
-            applyIn(command, lateMicros, () -> answered(command, 200, answer));
+            answerIn(command, lateMicros, 200, answer);
         } else {
             world.after(random.nextLong(lateMicros), () -> answer.accept(new Outcome.Failed(false)));
-            applyIn(command, lateMicros, () -> apply(command));
+            applyIn(command, lateMicros);
         }
     }
 
@@ -157,40 +185,49 @@ final class SimMetadata {
             }
             case 1 -> {
                 world.count("proposal committed, answer lost");
-                applyIn(command, there, () -> apply(command));
+                applyIn(command, there);
                 world.after(late, () -> answer.accept(new Outcome.Failed(false)));
             }
             case 2 -> {
                 world.count("proposal committed after it was given up");
                 world.after(late, () -> answer.accept(new Outcome.Failed(false)));
                 var later = late + random.nextInt(random.nextInt(3) == 0 ? 5_000_000 : 300_000);
-                applyIn(command, later, () -> apply(command));
+                applyIn(command, later);
             }
             case 3 -> {
                 world.count("proposal committed twice");
-                applyIn(command, there, () -> answered(command, back, answer));
-                applyIn(command, there + random.nextInt(300_000), () -> apply(command));
+                answerIn(command, there, back, answer);
+                applyIn(command, there + random.nextInt(300_000));
             }
-            default -> applyIn(command, there, () -> answered(command, back, answer));
+            default -> answerIn(command, there, back, answer);
         }
     }
 
-    private void answered(MetadataCommand command, long back, Consumer<Outcome> answer) {
-        if (isAway()) {
-            world.after(back, () -> answer.accept(new Outcome.Failed(false)));
-            return;
-        }
-        var reply = apply(command);
-        var position = length() - 1;
-        world.after(back, () -> answer.accept(new Outcome.Answered(reply, position)));
+    private void answerIn(MetadataCommand command, long micros, long back, Consumer<Outcome> answer) {
+        deliver(command, micros, arrives -> {
+            Outcome outcome = arrives && !isAway()
+                    ? new Outcome.Answered(apply(command), length() - 1)
+                    : new Outcome.Failed(false);
+            world.after(back, () -> answer.accept(outcome));
+        });
     }
 
     /// Puts a command into the log some time later, whether or not somebody still waits for that.
-    private void applyIn(MetadataCommand command, long micros, Runnable application) {
+    private void applyIn(MetadataCommand command, long micros) {
+        deliver(command, micros, arrives -> {
+            if (arrives) {
+                apply(command);
+            }
+        });
+    }
+
+    /// A command does not arrive if its controllers have been lost meanwhile.
+    private void deliver(MetadataCommand command, long micros, Consumer<Boolean> arrival) {
+        var sentAt = length() - 1;
         underWay.add(command);
         world.after(micros, () -> {
             underWay.remove(command);
-            application.run();
+            arrival.accept(!wentBack(sentAt, length() - 1));
         });
     }
 
@@ -205,7 +242,10 @@ final class SimMetadata {
     }
 
     private MetadataReply apply(MetadataCommand command) {
-        var before = latest();
+        return apply(latest(), command);
+    }
+
+    private MetadataReply apply(MetadataState before, MetadataCommand command) {
         var applied = MetadataMachine.apply(before, before.index() + 1, switches.applied(command, before));
         var decided = applied.events().stream()
                 .map(event -> switches.decided(event, before))

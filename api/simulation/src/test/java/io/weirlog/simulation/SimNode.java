@@ -222,8 +222,11 @@ final class SimNode {
         paused = false;
         // What it has of the metadata log begins at some snapshot.
         metadataPosition = random.nextInt(metadataPosition + 1);
+        if (cluster.metadata.isLost(metadataPosition)) {
+            metadataPosition = 0;
+        }
         lives++;
-        cluster.nodeStarted();
+        cluster.noteOutage();
         cluster.rot.beforeStart(this);
         if (folders.stream().anyMatch(folder -> disk.exists(folder.resolve(Journal.FILE)))) {
             world.count("journal replayed");

@@ -3,6 +3,7 @@ package io.weirlog.simulation;
 import io.weirlog.common.Durability;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,16 +55,19 @@ record SimPlan(
         var isLong = random.nextInt(10) == 0;
         var pace = isLong ? 3 : 1;
         var nodes = random.nextInt(4) == 0 ? 4 + random.nextInt(2) : 3;
+        var rollsBack = !Collections.disjoint(ingredients, Fault.ROLLBACKS);
         return new SimPlan(
                 ingredients,
                 nodes,
                 random.nextInt(5) == 0 ? 2 : 1,
                 2 + random.nextInt(nodes == 3 ? 2 : 3),
                 1 + random.nextInt(2),
-                random.nextInt(5) < 3 ? Durability.FSYNC : Durability.PAGE_CACHE,
+                random.nextInt(5) < 3 || rollsBack ? Durability.FSYNC : Durability.PAGE_CACHE,
                 isLong,
                 100_000L + random.nextInt(pace * 500_000),
-                isLong ? 10_000_000L + random.nextInt(10_000_000) : 3_000_000L + random.nextInt(2_000_000),
+                isLong
+                        ? 10_000_000L + random.nextInt(10_000_000)
+                        : (rollsBack ? 5_000_000L : 3_000_000L) + random.nextInt(2_000_000),
                 400 + random.nextInt(pace * 500),
                 300 + random.nextInt(pace * 600),
                 200 + random.nextInt(3000),
@@ -81,6 +85,8 @@ record SimPlan(
         var candidates = new ArrayList<>(CHANCES.get(random.nextInt(CHANCES.size())));
         candidates.removeIf(candidate -> random.nextInt(100) >= candidate.percent());
         Collections.shuffle(candidates, random);
+        // A rollback excludes so much that it would otherwise be drawn only with few other ingredients.
+        candidates.sort(Comparator.comparing(each -> !Fault.ROLLBACKS.contains(each.ingredient())));
         var drawn = new LinkedHashSet<Ingredient>();
         for (var candidate : candidates) {
             if (Collections.disjoint(drawn, candidate.excluded())) {
@@ -106,6 +112,7 @@ record SimPlan(
             case Operation _ -> 25;
             case Fault fault when Fault.OF_STORE.contains(fault) -> 60;
             case Fault.AMBUSHES -> 35;
+            case Fault.FORCE_SINGLE, Fault.OLDER_NODES -> 8;
             case Fault fault when Fault.LAST.contains(fault) -> 8;
             case Fault _ -> faultPercent;
         };
@@ -122,6 +129,10 @@ record SimPlan(
     /// Returns those of the faults that this run has.
     List<Fault> among(Set<Fault> faults) {
         return faults.stream().filter(this::has).toList();
+    }
+
+    boolean rollsBack() {
+        return has(Fault.FORCE_SINGLE) || has(Fault.OLDER_NODES);
     }
 
     boolean compacted() {

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataUnavailableException;
+import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.server.config.LiveConfig;
@@ -36,7 +37,7 @@ final class SimQuorumAccess implements BrokerMetadata {
     SimQuorumAccess(SimLife life, NodeConfig config) {
         this.cluster = life.cluster;
         this.life = life;
-        this.identity = new NodeIdentity("simulated", life.id());
+        this.identity = new NodeIdentity("simulated", life.id(), life.feed()::image);
         this.config = new LiveConfig(config);
         this.controllers = new Controllers(life.id(), Map.of(), Optional.empty());
         var _ = this.config.follow(life.feed());
@@ -61,8 +62,14 @@ final class SimQuorumAccess implements BrokerMetadata {
 
     private CompletableFuture<MetadataReply> propose(MetadataCommand command) {
         var answer = new CompletableFuture<MetadataReply>();
+        var histories = cluster.controller.tasks.histories;
         if (!cluster.network.reachesController(life.number())) {
             life.after(UNREACHABLE_MICROS, () -> answer.completeExceptionally(unavailable(true)));
+        } else if (!histories.takesProposalsOf(identity)) {
+            SimMetadata.Outcome outcome = histories.refuse(identity, command) instanceof Submission.Answered(var reply)
+                    ? new SimMetadata.Outcome.Answered(reply, 0)
+                    : new SimMetadata.Outcome.Failed(true);
+            life.after(UNREACHABLE_MICROS, () -> life.spawn(() -> complete(answer, outcome)));
         } else if (life.isAlive()) {
             cluster.metadata.propose(command, outcome -> life.spawn(() -> complete(answer, outcome)));
         }
@@ -88,7 +95,7 @@ final class SimQuorumAccess implements BrokerMetadata {
     @Override
     public CompletableFuture<Void> caughtUp() {
         var reached = new CompletableFuture<Void>();
-        if (life.reachesController()) {
+        if (life.reachesController() && !cluster.metadata.isLost(life.feed().position())) {
             var position = cluster.metadata.length() - 1;
             life.after(cluster.network.delay(), () -> {
                 life.feed().reached(position);

@@ -56,7 +56,7 @@ record SimReplica(ClusterSim cluster, SimNode node, TopicPartition id, String na
     }
 
     PartitionImage image() {
-        return MetadataImage.of(cluster.metadata.latest()).partition(id).orElseThrow();
+        return cluster.latestPartition(id);
     }
 
     List<SimReplica> others() {

@@ -20,7 +20,9 @@ final class SimRisingLevel implements Activity {
 
     @Override
     public void start() {
-        world.after(random.nextLong(Math.max(100_000, cluster.plan.calmMicros() - world.nowMicros())), this::raise);
+        // A rollback waits for the highest level.
+        var untilMicros = cluster.plan.calmMicros() / (cluster.plan.rollsBack() ? 3 : 1);
+        world.after(random.nextLong(Math.max(100_000, untilMicros - world.nowMicros())), this::raise);
     }
 
     private void raise() {

@@ -34,6 +34,9 @@ final class WriterOracle {
     void acknowledged(SimLife life, TopicPartition id, SimProducers.Batch batch, Optional<Offset> first) {
         cluster.oracle.replicas.look(life); // What it acknowledges it has announced.
         var truth = truth(id);
+        if (truth.isForked()) {
+            first.ifPresent(offset -> cluster.oracle.recovery.acknowledged(id, batch, offset.value()));
+        }
         if (!(life.view(id).orElse(null) instanceof PartitionView.Leading leading)
                 || truth.isOverruled(leading.epoch())) {
             return;

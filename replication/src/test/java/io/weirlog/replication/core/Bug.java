@@ -103,6 +103,20 @@ public enum Bug {
     ABSENT_DIRECTORY_TAKEN_FOR_EMPTY,
     /// R10: a missing data directory costs the trust in the replicas of the other ones.
     SOUND_DIRECTORY_DISTRUSTED,
+    /// M5: after `force-single` the producer ids of the lost history are given out again.
+    PRODUCER_IDS_REPEAT,
+    /// M5: after `force-single` the leader epochs of the lost history are given out again.
+    LEADER_EPOCHS_REPEAT,
+    /// M6: a log that the lost history has moved becomes a stray, and a former replica leads.
+    FOUND_LOGS_NOT_ADOPTED,
+    /// M6: a partition goes on with the log of an older copy, although a later one has returned.
+    LATER_HISTORY_OVERRULED,
+    /// M5: a running broker continues its metadata with those of another history.
+    HISTORIES_JOINED,
+    /// M6: the retention of older metadata applies during a recovery.
+    RETENTION_IN_RECOVERY,
+    /// M3: the log of a replica that was removed in its broker's absence stays as a stray.
+    REMOVED_LOG_KEPT,
     /// KIP-890: a batch that comes after the end of its transaction begins one that nobody ends.
     TRANSACTION_BEGINS_UNCONFIRMED,
     /// That a transaction is open was said before its marker came, and counts for the batch after it.

@@ -1,0 +1,156 @@
+package io.weirlog.simulation;
+
+import static io.weirlog.simulation.ClusterOracle.check;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.StoredLog;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.directory.StoredDirectory;
+import io.weirlog.replication.partition.PartitionView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/// Checks a recovery (M5, M6). While two histories may write the main topic, it takes the place of [ReplicaOracle]:
+/// each acknowledged record must be stored, and in the end be served, or kept aside by an operator's choice.
+final class RecoveryOracle {
+    private final ClusterSim cluster;
+    private final Set<Acknowledged> owed = new LinkedHashSet<>();
+    private final Set<TopicPartition> chosen = new HashSet<>();
+    private boolean hasExcused;
+    private boolean hasJumped;
+    private boolean hasAdoptedLogs;
+
+    private record Acknowledged(int partition, long offset, long value) {}
+
+    RecoveryOracle(ClusterSim cluster) {
+        this.cluster = cluster;
+    }
+
+    void committed(MetadataState state) {
+        hasExcused |= !state.history().recovery().excused().isEmpty();
+        hasAdoptedLogs |= state.history().recovery().adopted().logs() > 0;
+        if (state.history().hasHadRecovery() && !hasJumped) {
+            hasJumped = true;
+            var lost = cluster.metadata.lost();
+            check(lost.isPresent(), "M5: a recovery opens, but the metadata never went back");
+            checkJump(lost.orElseThrow(), state);
+        }
+    }
+
+    /// Counters only rise within a history, so none repeats if the first state of the recovery is beyond the lost one.
+    private static void checkJump(MetadataState lost, MetadataState state) {
+        check(state.index() > lost.index(), "M5: indexes and broker epochs repeat from %s", state.index());
+        check(
+                state.nextProducerId() >= lost.nextProducerId(),
+                "M5: producer ids repeat from %s",
+                state.nextProducerId());
+        var image = MetadataImage.of(state);
+        for (var id : image.partitions(_ -> true)) {
+            var epoch = image.partition(id).orElseThrow().leaderEpoch();
+            MetadataImage.of(lost)
+                    .partition(id)
+                    .ifPresent(former -> check(
+                            !former.leaderEpoch().isAfter(epoch),
+                            "M5: leader epochs of %s repeat after %s",
+                            id,
+                            epoch));
+        }
+    }
+
+    boolean hasAdoptedLogs() {
+        return hasAdoptedLogs;
+    }
+
+    void conflictShown(TopicPartition id) {
+        check(cluster.plan.has(Fault.OLDER_NODES), "M6: only one history has written %s, but it has a conflict", id);
+        cluster.world.count("recovery: conflict");
+    }
+
+    void chooses(TopicPartition id) {
+        chosen.add(id);
+    }
+
+    /// Notes the acknowledged records that the disks still hold, just before the metadata go back to a position.
+    void fork(int position, Set<SimNode> restored) {
+        for (var id : cluster.partitionIds()) {
+            var held = new HashSet<Acknowledged>();
+            for (var node : cluster.nodes()) {
+                var replica = new SimReplica(cluster, node, id, ClusterSim.TOPIC_NAME + "-" + id.partition());
+                var state = restored.contains(node) ? cluster.metadata.at(position) : cluster.metadata.latest();
+                // A removed replica may rightly be deleted at any moment.
+                if (MetadataImage.of(state).partition(id).stream()
+                        .anyMatch(image -> image.settledReplicas().contains(node.id()))) {
+                    replica.directory().ifPresent(directory -> read(node, id, directory, held));
+                }
+            }
+            cluster.oracle.truth(id).acknowledged.entrySet().stream()
+                    .map(each -> new Acknowledged(id.partition(), each.getValue(), each.getKey()))
+                    .filter(held::contains)
+                    .forEach(owed::add);
+        }
+        for (var i = 0; i < SimPlan.PARTITIONS_MAX; i++) {
+            cluster.oracle.truth(new TopicPartition(ClusterSim.TOPIC, i)).fork();
+        }
+    }
+
+    void acknowledged(TopicPartition id, SimProducers.Batch batch, long first) {
+        for (var i = 0; i < batch.records; i++) {
+            owed.add(new Acknowledged(id.partition(), first + i, batch.firstValue + i));
+        }
+    }
+
+    /// Checks the recovered cluster, and hands its partitions back to [ReplicaOracle].
+    void endFork() {
+        for (var id : cluster.partitionIds()) {
+            var leader = cluster.latestPartition(id).leader().orElseThrow();
+            var life = cluster.node(leader.value()).life().orElseThrow();
+            cluster.oracle.replicas.resume(new ReplicaOracle.Copy(life, id), (PartitionView.Leading)
+                    life.view(id).orElseThrow());
+            checkOwed(id, cluster.oracle.truth(id));
+        }
+    }
+
+    private void checkOwed(TopicPartition id, PartitionTruth truth) {
+        var aside = new HashSet<Acknowledged>();
+        for (var node : cluster.nodes()) {
+            node.folders().stream()
+                    .flatMap(folder -> new StoredDirectory(node.disk(), folder).keptAside())
+                    .forEach(directory -> read(node, id, directory, aside));
+        }
+        for (var each : owed) {
+            if (each.partition() != id.partition() || each.offset() < truth.deletedUpTo) {
+                continue;
+            }
+            if (each.offset() < truth.committed.size() && truth.mayHold(each.offset(), each.value())) {
+                truth.acknowledged.put(each.value(), each.offset());
+            } else {
+                cluster.world.count("recovery: record kept aside");
+                check(aside.contains(each), "M6: %s is neither served nor kept aside", each);
+                check(chosen.contains(id) || hasExcused, "M6: %s is set aside, though no operator has chosen", each);
+            }
+        }
+    }
+
+    private void read(SimNode node, TopicPartition id, Path directory, Set<Acknowledged> found) {
+        try (var _ = node.disk().faults().spared()) {
+            for (var file : new StoredLog(node.disk(), directory).segments(0, Long.MAX_VALUE)) {
+                cluster.rot.flips.batches(node, file).stream()
+                        .map(FlippedBatches.Stored::batch)
+                        .takeWhile(RecordBatch::crcIsValid)
+                        .forEach(batch -> LogContent.visit(
+                                batch,
+                                0,
+                                Long.MAX_VALUE,
+                                (offset, entry) -> found.add(new Acknowledged(id.partition(), offset, entry.value()))));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.weirlog.simulation;
+
+import io.weirlog.log.fault.FaultyStorage;
+import io.weirlog.log.fault.LossMode;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.metadata.image.Recovery;
+import io.weirlog.replication.directory.StoredDirectory;
+import io.weirlog.v1.InitProducerRequest;
+import io.weirlog.v1.ProducerServiceGrpc;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/// Lets the metadata go back once ([Fault#ROLLBACKS]). Each broker keeps running, is cut off from the controller,
+/// returns late, or goes back too. [SimRecoveryOperator] then leads the recovery.
+final class SimRollback implements Activity {
+    private static final long LOOK_MICROS = 100_000;
+    private static final long RECOVERY_MICROS_MAX = 60_000_000;
+
+    private final ClusterSim cluster;
+    private final SimWorld world;
+    private final SimMetadata metadata;
+    private final Random random;
+    private final boolean forks;
+
+    /// A snapshot of the metadata and of some brokers' disks, all at one moment.
+    private record Copy(int position, Map<SimNode, FaultyStorage> disks) {}
+
+    SimRollback(ClusterSim cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.metadata = cluster.metadata;
+        this.random = world.random("rollback");
+        this.forks = cluster.plan.has(Fault.OLDER_NODES);
+    }
+
+    @Override
+    public void start() {
+        later(300_000 + random.nextLong(cluster.plan.calmMicros() / 5), this::copy);
+    }
+
+    private void copy() {
+        if (!metadata.latest().has(Feature.HISTORY)) {
+            later(LOOK_MICROS, this::copy);
+            return;
+        }
+        var nodes = new ArrayList<>(cluster.nodes());
+        Collections.shuffle(nodes, random);
+        var copy = new Copy(metadata.length() - 1, new LinkedHashMap<>());
+        for (var node : nodes.subList(0, forks ? random.nextInt(nodes.size()) : 0)) {
+            copy.disks().put(node, node.disk().recoverAs(LossMode.ALL_KEPT, random.nextLong()));
+        }
+        world.say(() -> "copy of the metadata and of " + copy.disks().keySet());
+        SimExpiringTopic.keepForEver(cluster);
+        cluster.clients.spawn(() -> new SimCaller(cluster, random)
+                .call(ProducerServiceGrpc.getInitProducerMethod(), InitProducerRequest.getDefaultInstance()));
+        var isForced = !forks || random.nextInt(3) == 0;
+        later(LOOK_MICROS + random.nextLong(cluster.plan.calmMicros() / 3), () -> strike(copy, isForced));
+    }
+
+    private void strike(Copy copy, boolean isForced) {
+        if (!isForced && cluster.nodes().stream().noneMatch(node -> isWitness(node, copy))) {
+            later(LOOK_MICROS, () -> strike(copy, false));
+            return;
+        }
+        world.tookEffect(forks ? Fault.OLDER_NODES : Fault.FORCE_SINGLE);
+        world.say(() -> "rollback to metadata " + metadata.at(copy.position()).index() + (isForced ? ", forced" : ""));
+        cluster.controller.replaceIn(1 + random.nextLong(300_000));
+        copy.disks().forEach((node, disk) -> {
+            node.crash();
+            node.putBack(disk);
+        });
+        if (forks) {
+            cluster.oracle.recovery.fork(copy.position(), copy.disks().keySet());
+        }
+        HistoryRequest first = isForced
+                ? new HistoryRequest.Open(Optional.empty(), cluster.clients.wallMillis())
+                : new HistoryRequest.BeginEra();
+        metadata.rollBack(copy.position(), new MetadataCommand.AlterHistory(metadata.newRequest(), first));
+        var areAllLate = forks && random.nextBoolean();
+        cluster.nodes().stream()
+                .filter(node -> !copy.disks().containsKey(node) && (areAllLate || random.nextBoolean()))
+                .forEach(this::delay);
+        new SimRecoveryOperator(cluster, random, forks && random.nextBoolean()).start();
+    }
+
+    /// Older metadata can be noticed only if a disk that stays has a durable mark of later ones.
+    private boolean isWitness(SimNode node, Copy copy) {
+        var durable = node.disk().recoverAs(LossMode.ALL_LOST, 0);
+        return !copy.disks().containsKey(node)
+                && node.folders().stream()
+                        .flatMap(folder -> new StoredDirectory(durable, folder).historyMarks())
+                        .flatMap(mark -> HistoryPosition.parse(mark).stream())
+                        .anyMatch(seen ->
+                                seen.index() > metadata.at(copy.position()).index());
+    }
+
+    private void delay(SimNode node) {
+        var micros = random.nextLong(cluster.plan.calmMicros() * 2 / 3);
+        if (random.nextInt(3) == 0) {
+            cluster.network.cutController(node.number(), true);
+            later(micros, () -> cluster.network.cutController(node.number(), false));
+            return;
+        }
+        node.stayAway(true);
+        cluster.losses.end(node);
+        later(micros, () -> {
+            node.stayAway(false);
+            if (!node.isRunning()) {
+                node.start();
+            }
+        });
+    }
+
+    private void later(long micros, Runnable action) {
+        world.after(micros, () -> {
+            if (!cluster.isCalm()) {
+                action.run();
+            }
+        });
+    }
+
+    /// Runs the calm cluster until its recovery has ended, and checks the result.
+    void awaitRecovery() {
+        if (metadata.lost().isEmpty()) {
+            return;
+        }
+        var untilMicros = world.nowMicros() + RECOVERY_MICROS_MAX;
+        for (var why = unfinished(); why.isPresent(); why = unfinished()) {
+            ClusterOracle.check(world.nowMicros() < untilMicros, "liveness: no recovery after 60 s: %s", why.get());
+            cluster.runFor(LOOK_MICROS);
+        }
+        cluster.noteOutage();
+        if (forks) {
+            cluster.oracle.recovery.endFork();
+        }
+    }
+
+    private Optional<String> unfinished() {
+        var image = MetadataImage.of(metadata.latest());
+        if (!image.history().hasHadRecovery()) {
+            return Optional.of("M5: the older metadata are not noticed");
+        }
+        var rest = new SimRest(cluster);
+        return cluster.nodes().stream()
+                .filter(node -> node.life()
+                        .filter(life -> rest.isInService(life)
+                                && !metadata.isLost(life.feed().position()))
+                        .isEmpty())
+                .map(node -> node + " is not in service")
+                .findFirst()
+                .or(() ->
+                        image
+                                .partitions(each -> each.leader().isEmpty()
+                                        || !each.review().equals(PartitionReview.NONE))
+                                .stream()
+                                .map(id -> id + " is " + cluster.latestPartition(id))
+                                .findFirst())
+                .or(() -> Optional.of(image.history().recovery())
+                        .filter(Recovery::open)
+                        .map(Recovery::toString))
+                .or(() -> cluster.partitionIds().stream()
+                        .flatMap(id -> image.partition(id).isEmpty()
+                                ? Stream.of(id + " is missing")
+                                : cluster.oracle.end.unrest(id).stream())
+                        .findFirst());
+    }
+}
