@@ -62,6 +62,7 @@ class CutRecordsTest extends ThreeBrokers {
 
         full.clear();
         await(() -> segment(ONE).length == commonBytes);
+        assertEquals(1, broker(ONE).disks().keptTails().size(), "the copy is reported with the cut");
         broker(ONE).close();
         start(ONE);
         broker(ONE).assignments().quarantineUnexpected(Set.of("orders-0"));

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,12 @@ public final class KeptTails {
         for (var directory : List.of(parent, root.resolve(FOLDER), root)) {
             storage.syncDirectory(directory);
         }
+        // Health must not call the cluster sound between the cut and the next scan.
+        found.merge(
+                root,
+                List.of(new Tail(target, risk, topicId, from.value(), end.value())),
+                (known, added) ->
+                        Stream.concat(known.stream(), added.stream()).distinct().toList());
         LOG.warn(
                 "the records from offset {} to {} may have been acknowledged, and are kept in {} (R13)",
                 from,
@@ -110,10 +117,11 @@ public final class KeptTails {
 
     /// Lists the copies of a data directory for [#all]. It waits for the disk.
     public void scan(Path root) {
-        found.put(root, in(storage, root));
+        // This map holds no lock, and lists again if a copy was added meanwhile.
+        found.compute(root, (_, _) -> in(storage, root));
     }
 
-    /// The copies as of the last scans.
+    /// The copies as of the last scans, and those made since.
     public List<Tail> all() {
         return found.values().stream().flatMap(List::stream).toList();
     }
