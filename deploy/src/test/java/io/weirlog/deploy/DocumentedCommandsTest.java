@@ -61,8 +61,8 @@ class DocumentedCommandsTest {
             new Elsewhere("^kafka-[a-z-]+\\.sh ", "needs Kafka's tools: ShareConsumerTest runs them"),
             new Elsewhere(" rebalance --remove ", "needs several nodes: ScalingTest has them"),
             new Elsewhere(
-                    " archive (list|restore|adopt)| log export | produce recovered ",
-                    "needs a loss: BackupStepsTest runs them"),
+                    " archive (list|restore|adopt)| log export | --keep-partitions < (invoices|cut)\\.",
+                    "needs a loss: the drills of api/cli run them"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(
                     " dev --(nodes|kafka)|^kcat ", "needs other nodes: DevClusterTest and DevKafkaTest start them"),

@@ -1,8 +1,17 @@
 package io.weirlog.cli.drill;
 
 import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.ControllerDescription;
+import io.weirlog.metadata.ratis.RaftLogFile;
+import io.weirlog.server.config.ConfigKeys;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +21,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ControllerDrillsTest extends DrillBase {
     private static final String LOST_DISK = "controllers.md#when-a-controllers-disk-is-lost";
+    private static final String DAMAGED_LOG = "controllers.md#when-its-log-is-damaged";
+    private static final String DATA = "weirlog-data";
 
     @Test
     @Drill(of = LOST_DISK, runs = "controller remove")
@@ -25,10 +36,105 @@ class ControllerDrillsTest extends DrillBase {
 
         var started = launch(3);
         nodes.start(2);
-        operator.run("controller remove");
+        operator.awaitSuccess("controller remove");
         started.join();
 
         assertThirdVotes();
+    }
+
+    @Test
+    @Drill(of = "controllers.md#when-a-controller-comes-back-from-an-older-copy")
+    @Drill(
+            of = LOST_DISK,
+            runs = {"controller remove", "controller add"})
+    void anOlderCopyReturnsWithAListThatDoesNotNameIt() throws Exception {
+        begin(cluster(3, 3));
+        topics.create(ORDERS, Map.of(), 3, 1);
+        topics.write(ORDERS, 0, 5);
+        var copy = copyOf(3);
+        topics.write(ORDERS, 5, 10);
+        var address = controllers().getLast().address();
+        nodes.stop(3);
+        replace(dataDir(3), copy);
+        nodes.withControllers(2).with(3, ConfigKeys.ROLES, "broker,controller");
+
+        moveAway(dataDir(3).resolve(operator.named("metadata")));
+        var started = launch(3);
+        operator.awaitSuccess("controller remove");
+        operator.awaitSuccess("controller add", "node-3:7173", address);
+        started.join();
+
+        nodes.withControllers(3);
+        assertThirdVotes();
+    }
+
+    @Test
+    @Drill(
+            of = "controllers.md#when-controllers-disagree",
+            runs = {"metadata hash", "metadata hash weirlog-data", "metadata dump", "metadata export"})
+    @Drill(of = DAMAGED_LOG, runs = "metadata repair weirlog-data")
+    @Drill(of = LOST_DISK, runs = "controller remove")
+    void aControllerWithADamagedLogIsExaminedAndReplaced() throws Exception {
+        begin(cluster(3, 3));
+        topics.create(ORDERS, Map.of(), 3, 1);
+        topics.write(ORDERS, 0, 10);
+        operator.run("metadata hash");
+        var state = nodes.node(3).client().controllers().hash();
+        assertContains(
+                operator.run("metadata hash weirlog-data", DATA, dataDir(3), "120000", state.index()), state.hash());
+        nodes.stop(3);
+        assertContains(operator.run("metadata dump", DATA, dataDir(3)), ORDERS);
+        assertContains(operator.run("metadata export", DATA, dataDir(3)), ORDERS);
+        var metadata = dataDir(3).resolve("metadata");
+        for (var file : find(metadata, "log_*")) {
+            if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("steady")) {
+                damage(file, "steady");
+            }
+        }
+
+        assertRefusesToStart(3, "damaged");
+        assertEquals(
+                1,
+                operator.attempt("metadata repair weirlog-data", DATA, dataDir(3))
+                        .code());
+        moveAway(metadata);
+        var started = launch(3);
+        operator.awaitSuccess("controller remove");
+        started.join();
+
+        assertThirdVotes();
+    }
+
+    @Test
+    @Drill(
+            of = DAMAGED_LOG,
+            runs = {"metadata repair --dry-run", "metadata repair weirlog-data"})
+    void theOnlyControllersLogIsTornWhileTheBrokersRun() throws Exception {
+        begin(cluster(3, 1));
+        topics.create(ORDERS, Map.of(), 1);
+        topics.write(ORDERS, 0, 10);
+        assertEquals(
+                1,
+                operator.attempt("metadata repair weirlog-data", DATA, dataDir(1))
+                        .code(),
+                "it runs");
+        nodes.stop(1);
+        var last = Collections.max(
+                find(dataDir(1).resolve("metadata"), "log_*"), Comparator.comparingLong(RaftLogFile::firstIndex));
+        try (var file = new RandomAccessFile(last.toFile(), "rw")) {
+            // Half an entry lies in space that was preallocated with zeros.
+            file.seek(RaftLogFile.read(last).end());
+            file.write(Arrays.copyOf(new byte[] {100, 8, 1, 16, 9, 42, 42}, 4096));
+        }
+
+        operator.run("metadata repair --dry-run", DATA, dataDir(1));
+        assertRefusesToStart(1, "weirlog metadata repair");
+        operator.run("metadata repair weirlog-data", DATA, dataDir(1));
+        operator.run("metadata repair weirlog-data", DATA, dataDir(1));
+        nodes.start(1);
+
+        topics.assertContinues(ORDERS, 0, 10);
+        assertRecovered();
     }
 
     /// Without node 1, the quorum needs the vote of node 3, and the topic needs its replica.

@@ -68,6 +68,9 @@ abstract class DrillBase {
         return new TestCluster(folder, size, controllers)
                 .withFixedClientPorts()
                 .with(ConfigKeys.SHUTDOWN_GRACE, "0ms")
+                // A busy machine must not add faults. A stopped broker is noticed by its connection.
+                .with(ConfigKeys.BROKER_SESSION_TIMEOUT_MS, "6000")
+                .with(ConfigKeys.DISK_TIMEOUT_MS, "30000")
                 .with(ConfigKeys.INTERNAL_TOPICS_CHECK_INTERVAL, "200ms");
     }
 
@@ -118,7 +121,19 @@ abstract class DrillBase {
     }
 
     private List<HealthProblem> health() {
-        return topics.client().admin().checkHealth();
+        return topics.client().admin().checkHealth().stream()
+                .filter(problem -> !isOnlyInFlight(problem))
+                .toList();
+    }
+
+    /// A replica also reports a cut record that was in flight during an outage. The load checks that none is lost.
+    private static boolean isOnlyInFlight(HealthProblem problem) {
+        return problem.kind().equals("CUT_RECORDS")
+                && problem.message()
+                                .lines()
+                                .filter(line -> line.contains("/steady-"))
+                                .count()
+                        == problem.count();
     }
 
     Path dataDir(int node) {

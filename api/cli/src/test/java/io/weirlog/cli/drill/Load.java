@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Load implements AutoCloseable {
     private static final List<String> STEADY = List.of("steady-2", "steady-3");
     private static final String OPEN = "open";
-    private static final String MOVING = "moving";
+    static final String MOVING = "moving";
     private static final String THROTTLE = "reassignment.bytes.per.second";
     private static final int MOVING_RECORDS = 20;
 
@@ -55,15 +55,15 @@ final class Load implements AutoCloseable {
         assertEquals(Map.of(), client.reassignments().start(Map.of(new PartitionRef(MOVING, 0), target)));
     }
 
-    private @Nullable Void writeAndRead(String topic) throws InterruptedException {
+    private @Nullable Void writeAndRead(String topic) throws Exception {
         var read = new ArrayList<String>();
         int written = 0;
-        try (var producer = client.producer();
-                var consumer = topics.consumer(topic, Isolation.READ_COMMITTED)) {
+        var producer = client.producer();
+        try (var consumer = topics.consumer(topic, Isolation.READ_COMMITTED)) {
             for (boolean last = false; !last; written++) {
                 last = recovered.await(Topics.POLL.toMillis(), TimeUnit.MILLISECONDS);
                 producer.send(ProducerRecord.of(topic, Integer.toString(written)))
-                        .join();
+                        .get();
                 read.addAll(Topics.poll(consumer));
             }
             var acknowledged = Topics.numbers(0, written);
@@ -72,6 +72,9 @@ final class Load implements AutoCloseable {
                 return read.contains(acknowledged.getLast());
             });
             assertEquals(acknowledged, read, topic);
+        } finally {
+            // A plain close would wait for brokers that a drill has stopped for good.
+            producer.close(Duration.ZERO);
         }
         topics.assertContinues(topic, 0, written);
         return null;
@@ -109,5 +112,6 @@ final class Load implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        threads.close();
     }
 }

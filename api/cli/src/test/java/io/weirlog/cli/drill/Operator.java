@@ -73,6 +73,11 @@ final class Operator {
         return result;
     }
 
+    /// Repeats a declared command until it succeeds. The quorum refuses changes while a controller starts or lags.
+    void awaitSuccess(String firstWords, Object... replacements) throws IOException {
+        await(firstWords + " succeeds", () -> attempt(firstWords, replacements).code() == 0);
+    }
+
     /// Repeats a declared command until it prints the text, and returns that output.
     String awaitOutput(String firstWords, String text) throws IOException {
         var outputs = new ArrayList<Console>();

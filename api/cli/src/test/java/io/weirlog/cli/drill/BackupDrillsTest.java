@@ -1,0 +1,168 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.weirlog.client.Isolation;
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.Transaction;
+import io.weirlog.client.TransactionOptions;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A topic or the whole cluster is lost while a transaction is open in that topic.
+@Tag("long")
+class BackupDrillsTest extends DrillBase {
+    private static final String INVOICES = "invoices";
+
+    @Test
+    @Drill(
+            of = "backups.md#records-from-a-copy",
+            runs = {"log export", "topic create", "produce"})
+    @Drill(
+            of = "backups.md#a-deleted-topic",
+            runs = {"archive list", "archive restore"})
+    void aDeletedTopicReturnsFromACopyAndFromTheArchive() throws Exception {
+        var records = beginWithInvoices();
+        try (var producer = topics.client().transactions("billing")) {
+            assertThrows(
+                    CancellationException.class,
+                    () -> producer.run(transaction -> {
+                        writeUncommitted(transaction);
+                        var copy = copyOf(2);
+                        topics.client().admin().deleteTopic(INVOICES);
+
+                        operator.run("log export", "copy", copy);
+                        operator.run("topic create");
+                        operator.run("produce");
+
+                        assertContains(operator.run("archive list"), INVOICES);
+                        var declined =
+                                operator.improvise("archive restore invoices").toString();
+                        assertContains(declined, "planned");
+                        assertContains(declined, "nothing was restored");
+                        assertContains(operator.run("archive restore"), "restored 1 topic");
+                        throw new CancellationException();
+                    }));
+        }
+
+        assertContinues("recovered", records);
+        assertContinues(INVOICES, records);
+        assertRecovered();
+    }
+
+    @Test
+    @Drill(of = "backups.md#records-from-the-archive", runs = "log export invoices")
+    @Drill(
+            of = "backups.md#a-lost-cluster",
+            runs = {"archive list", "archive restore"})
+    @Drill(of = "backups.md#if-a-restore-fails")
+    @Drill(of = "backups.md#releasing-the-old-backup", runs = "archive adopt")
+    void aLostClusterIsRestoredOnFewerBrokers() throws Exception {
+        var records = beginWithInvoices();
+        var impatient = TransactionOptions.builder("billing")
+                .timeout(Duration.ofSeconds(5))
+                .build();
+        try (var producer = topics.client().transactions(impatient)) {
+            assertThrows(
+                    CancellationException.class,
+                    () -> producer.run(transaction -> {
+                        writeUncommitted(transaction);
+                        nodes.close();
+                        throw new CancellationException();
+                    }));
+        }
+        end();
+        moveAway(dataDir(1));
+
+        operator.run("log export invoices", "archive", store());
+        assertEquals(
+                records,
+                Files.readAllLines(folder.resolve("invoices.jsonl")).stream()
+                        .sorted()
+                        .toList());
+        beginIdle(archived(1));
+        operator.awaitOutput("archive list", "shop");
+        assertContains(operator.run("archive restore"), "restored 5 topics");
+        assertContains(
+                operator.improvise("archive restore --from shop -o json").out(), "\"state\":\"restored before\"");
+        operator.run("archive restore");
+        await(() -> operator.improvise("archive adopt shop").err().contains("nothing was adopted"));
+        operator.run("archive adopt");
+
+        assertContinues(INVOICES, records);
+        // This topic of the load had no archive, and `min.insync.replicas=2`.
+        topics.assertContinues("open", 0, 0);
+        awaitHealthy();
+        operator.assertAllRan();
+    }
+
+    private Path store() {
+        return folder.resolve("archive");
+    }
+
+    private TestCluster archived(int size) {
+        return cluster(size, 1)
+                .with(ConfigKeys.CLUSTER_ID, "shop")
+                .with(ConfigKeys.ARCHIVE_URL, store().toString())
+                .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50")
+                .with(ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
+    }
+
+    /// Returns the four records as JSON, once a checkpoint has them.
+    private List<String> beginWithInvoices() throws IOException {
+        Files.createDirectory(store());
+        begin(archived(3));
+        topics.client().admin().createTopic(new NewTopic(INVOICES, 2, 3, Map.of("remote.storage.enable", "true")));
+        for (int i = 0; i < 4; i++) {
+            write(ProducerRecord.of(INVOICES, "key " + i, "value " + i)
+                    .toPartition(i % 2)
+                    .withHeader("from", "shop".getBytes(StandardCharsets.UTF_8)));
+        }
+        await(() -> operator.improvise("log export invoices --archive " + store())
+                .err()
+                .contains("exported 4 records"));
+        return records(INVOICES, 4);
+    }
+
+    private void write(ProducerRecord record) {
+        try (var producer = topics.client().producer()) {
+            producer.send(record).join();
+        }
+    }
+
+    private void writeUncommitted(Transaction transaction) {
+        transaction.send(ProducerRecord.of(INVOICES, "uncommitted").toPartition(0));
+        try (var consumer = topics.consumer(INVOICES, Isolation.READ_UNCOMMITTED)) {
+            await(() -> Topics.poll(consumer).contains("uncommitted"));
+        }
+    }
+
+    private void assertContinues(String topic, List<String> old) {
+        write(ProducerRecord.of(topic, "afterwards").toPartition(0));
+        var all = records(topic, old.size() + 1);
+        assertEquals(
+                old, all.stream().filter(line -> !line.contains("afterwards")).toList());
+    }
+
+    private List<String> records(String topic, int count) {
+        var read = operator.improvise("consume " + topic + " --from earliest -n " + count + " --timeout 30s -o json");
+        assertEquals(count, read.lines().size(), read::toString);
+        return read.lines().stream()
+                .map(line -> line.replace(topic, INVOICES))
+                .sorted()
+                .toList();
+    }
+}

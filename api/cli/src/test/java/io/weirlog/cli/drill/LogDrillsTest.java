@@ -1,0 +1,172 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.cli.Console;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchedPartition;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A log is damaged or missing, and no other replica is complete.
+@Tag("long")
+class LogDrillsTest extends DrillBase {
+    private static final String MISSING = "disks.md#a-missing-or-shortened-log";
+    private static final String FIRST_SEGMENT = "00000000000000000000.log";
+
+    @Test
+    @Drill(of = "disks.md#a-damaged-log")
+    @Drill(
+            of = "disks.md#no-good-copy",
+            runs = {"cluster health", "explain cluster", "topic skip-lost", "explain partition"})
+    void damageIsRepairedWhileAGoodCopyExistsAndSkippedWithConsentOtherwise() throws Exception {
+        begin(cluster(3, 1));
+        topics.create(ORDERS, Map.of(), 2, 3);
+        topics.write(ORDERS, 10_000, 10_003);
+        var all = Topics.numbers(10_000, 10_003);
+
+        damage(log(2, ORDERS).resolve(FIRST_SEGMENT), "10000");
+        assertEquals(
+                ErrorReason.ERROR_REASON_STORAGE_FAILED, fetch().getProblem().getReason());
+        await(() -> fetchedValues().equals(all));
+        // The Java consumer gets encoded batches, and finds the damage itself.
+        damage(log(2, ORDERS).resolve(FIRST_SEGMENT), "10001");
+        assertEquals(
+                all,
+                operator.improvise("consume orders --max-records 3 --print value")
+                        .lines());
+
+        damage(log(2, ORDERS).resolve(FIRST_SEGMENT), "10000");
+        damage(log(3, ORDERS).resolve(FIRST_SEGMENT), "10000");
+        await(() -> fetch().getProblem().getReason() == ErrorReason.ERROR_REASON_LOG_CORRUPT);
+        operator.awaitOutput("cluster health", "a good copy of offsets 0 to 0");
+        var advice = "topic skip-lost orders --partition 0 --first 0 --last 0";
+        operator.awaitOutput("explain cluster", "weirlog " + advice);
+        for (var subject : List.of("topic orders", "broker 2")) {
+            assertContains(operator.improvise("explain " + subject).out(), "weirlog " + advice);
+        }
+        assertEquals(1, operator.improvise(advice).code(), "without consent");
+        assertEquals(
+                Console.failure(1, "no replica has lost records within orders-0 from offset 1 to 2"),
+                operator.improvise("topic skip-lost orders --partition 0 --first 1 --last 2 --yes"));
+        assertContains(
+                operator.run("topic skip-lost", "3", 0, "120", 0, "139", 0),
+                "broker 2 skips the offsets 0 to 0 of orders-0");
+
+        await(() -> fetchedValues().equals(all.subList(1, 3)));
+        topics.assertContinues(ORDERS, 10_001, 10_003);
+        awaitHealthy();
+        operator.run("explain partition", "3", 0);
+        assertRecovered();
+    }
+
+    @Test
+    @Drill(of = MISSING, runs = "topic elect-leaders")
+    void oneMissingLogIsRestoredAndAnotherYieldsToALaggingReplica() throws Exception {
+        stopTheLastCompleteReplica(List.of(ORDERS, "restored"));
+        moveAway(log(2, ORDERS));
+        var copy = moveAway(log(2, "restored"));
+        startOffline();
+
+        nodes.stop(2);
+        Files.move(copy, log(2, "restored"));
+        operator.run("topic elect-leaders");
+        nodes.start(2);
+
+        topics.assertContinues(ORDERS, 0, 5);
+        topics.assertContinues("restored", 0, 10);
+        assertRecovered();
+    }
+
+    @Test
+    @Drill(of = MISSING, runs = "topic elect-leaders")
+    void recordsAreGivenUpThatAnAbsentReplicaStillHas() throws Exception {
+        stopTheLastCompleteReplica(List.of(ORDERS, "emptied"));
+        moveAway(log(2, ORDERS));
+        moveAway(log(2, "emptied"));
+        startOffline();
+
+        // If broker 3 ran, the controller would compare the logs and elect it.
+        nodes.stop(3);
+        nodes.stop(2);
+        Files.delete(dataDir(2).resolve(operator.named("partitions/high-watermark-checkpoint")));
+        nodes.start(2);
+        topics.assertContinues("emptied", 100, 100);
+        nodes.start(3);
+
+        // Broker 3 keeps its committed records. One topic chooses the leader's log, and the other that of broker 3.
+        var config = operator.named("unclean.leader.election.enable=true").split("=", 2);
+        topics.client().admin().alterTopic("emptied", Map.of(config[0], config[1]), Set.of());
+        awaitProblem("CUT_RECORDS");
+        await(() -> topics.client()
+                        .admin()
+                        .describeTopic("emptied")
+                        .partitions()
+                        .getFirst()
+                        .inSyncReplicas()
+                        .size()
+                == 2);
+        moveAway(dataDir(3).resolve("partitions/cut.stray"));
+        nodes.stop(2);
+        operator.run("topic elect-leaders");
+        nodes.start(2);
+
+        topics.assertContinues(ORDERS, 0, 5);
+        topics.assertContinues("emptied", 100, 101);
+        assertRecovered();
+    }
+
+    @Test
+    @Drill(of = MISSING)
+    void theFirstSegmentIsGivenUp() throws Exception {
+        stopTheLastCompleteReplica(List.of(ORDERS));
+        var log = log(2, ORDERS);
+        Files.delete(log.resolve(FIRST_SEGMENT));
+        startOffline();
+
+        nodes.stop(2);
+        int start = Integer.parseInt(
+                log.relativize(find(log, "*.log").getFirst()).toString().replace(".log", ""));
+        Files.writeString(log.resolve(operator.named("log-start-offset")), "0\n" + start + "\n");
+        Files.deleteIfExists(log.resolve(operator.named("log-start-offset.tmp")));
+        nodes.start(2);
+
+        topics.assertContinues(ORDERS, start, 10);
+        assertRecovered();
+    }
+
+    /// Leaves ten records of each topic on broker 2, in several segments, and five on broker 3. Both are stopped.
+    private void stopTheLastCompleteReplica(List<String> names) {
+        begin(cluster(3, 1));
+        for (var topic : names) {
+            topics.create(topic, Map.of("segment.bytes", "4096"), 2, 3);
+            topics.write(topic, 0, 5, 1500);
+        }
+        nodes.stop(3);
+        names.forEach(topic -> topics.write(topic, 5, 10));
+        nodes.stop(2);
+    }
+
+    private void startOffline() {
+        nodes.start(2, 3);
+        assertTrue(fetch().hasProblem(), () -> fetch().toString());
+        assertContains(operator.improvise("cluster health").out(), "orders-0");
+    }
+
+    /// Broker 1 has no replica: it decodes what the leader relays.
+    private FetchedPartition fetch() {
+        return nodes.node(1).fetch(ORDERS, 0, 0);
+    }
+
+    private List<String> fetchedValues() {
+        return fetch().getRecords().getRecordsList().stream()
+                .map(record -> record.getValue().toStringUtf8())
+                .toList();
+    }
+}
