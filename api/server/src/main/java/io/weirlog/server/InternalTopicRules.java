@@ -76,7 +76,10 @@ public final class InternalTopicRules {
     public static Optional<MetadataCommand> nextChange(MetadataImage image, TopicImage topic, RequestId request) {
         var moves = ReassignmentPlan.growth(image.state(), topic, REPLICAS).stream()
                 .limit(MetadataLimits.MOVES_PER_COMMAND_MAX)
-                .map(move -> new ReplicaMove(move.partition(), Optional.of(move.target())))
+                .map(move -> ReplicaMove.planned(
+                        move.partition(),
+                        topic.partitions().get(move.partition().partition()),
+                        move.target()))
                 .toList();
         if (!moves.isEmpty()) {
             return Optional.of(new MetadataCommand.AlterReassignments(request, moves, true));

@@ -17,7 +17,8 @@ public record Replacements(MetadataImage planned, List<RebalanceImage.Move> move
     public Optional<MetadataCommand.AlterReassignments> command(MetadataImage latest, RequestId id) {
         var valid = moves.stream()
                 .filter(move -> latest.partition(move.partition()).equals(planned.partition(move.partition())))
-                .map(move -> new ReplicaMove(move.partition(), Optional.of(move.to())))
+                .map(move -> ReplicaMove.planned(
+                        move.partition(), planned.partition(move.partition()).orElseThrow(), move.to()))
                 .toList();
         return valid.isEmpty()
                 ? Optional.empty()

@@ -14,6 +14,7 @@ import io.weirlog.storage.v1.ReplicaMoveRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Commands about who holds and who leads partitions.
 final class PlacementCodec {
@@ -79,6 +80,7 @@ final class PlacementCodec {
                     .setTopicId(Fields.bytes(move.partition().topicId().value()))
                     .setPartition(move.partition().partition());
             move.target().ifPresent(target -> item.setTarget(TopicCodec.replicas(target)));
+            move.plannedAt().ifPresent(item::setPlannedAt);
             record.addMoves(item);
         }
         return record.build();
@@ -92,7 +94,8 @@ final class PlacementCodec {
                     Fields.partition(move.getTopicId(), move.getPartition()),
                     move.hasTarget()
                             ? Optional.of(Fields.brokers(move.getTarget().getReplicasList()))
-                            : Optional.empty()));
+                            : Optional.empty(),
+                    move.hasPlannedAt() ? OptionalLong.of(move.getPlannedAt()) : OptionalLong.empty()));
         }
         return new AlterReassignments(requestId, moves, record.getOnlySettled());
     }

@@ -87,6 +87,10 @@ public enum Feature {
     REPLICA_DIRECTORIES(
             4, "A broker that returns without one of its disks stays trusted with the replicas on the others."),
 
+    /// A reassignment can name the partition epoch that it was planned from.
+    MOVES_NAME_PARTITION_EPOCHS(
+            4, "An automatic replacement of a replica never overrules a simultaneous reassignment."),
+
     /// The metadata have a history with an identity, and recover when they went back (M5, M6).
     HISTORY(4, "Metadata that went back are noticed: ids and epochs do not repeat, and the brokers' logs are adopted."),
 

@@ -44,6 +44,10 @@ final class ReassignmentRules {
         var partition = found.get();
         var original = partition.settledReplicas();
         var name = topic.get().name() + "-" + partition.partition();
+        if (state.has(Feature.MOVES_NAME_PARTITION_EPOCHS)
+                && move.plannedAt().orElse(partition.partitionEpoch()) != partition.partitionEpoch()) {
+            return Decision.reject(RejectReason.INVALID_REPLICAS, name + " has changed since its move was planned");
+        }
         var problems = new CommandProblems();
         if (move.target().isPresent()) {
             checkTarget(state, original, move.target().get(), problems);
