@@ -60,6 +60,7 @@ public final class EraGate implements Submitter {
         var command = new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), new HistoryRequest.BeginEra());
         return quorum.submit(CommandCodec.encode(command))
                 .thenApply(outcome -> outcome instanceof Submission.Answered(MetadataReply.Done _))
+                .exceptionally(_ -> false)
                 .completeOnTimeout(false, ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 }

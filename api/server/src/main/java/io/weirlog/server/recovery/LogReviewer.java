@@ -57,10 +57,20 @@ public final class LogReviewer implements AutoCloseable {
             scannedIndex = image.index();
             due = image.partitions(partition -> LogReview.isDue(image, partition));
         }
-        due.stream().gather(Gatherers.windowFixed(HistoryRequest.ITEMS_MAX)).forEach(ids -> review(image, ids));
+        due.stream().gather(Gatherers.windowFixed(HistoryRequest.ITEMS_MAX)).forEach(this::review);
     }
 
-    private void review(MetadataImage image, List<TopicPartition> ids) {
+    /// Each round takes the newest metadata. Otherwise a broker that has died would cost every round a timeout.
+    private void review(List<TopicPartition> scanned) {
+        var image = metadata.get();
+        var ids = scanned.stream()
+                .filter(id -> image.partition(id)
+                        .filter(partition -> LogReview.isDue(image, partition))
+                        .isPresent())
+                .toList();
+        if (ids.isEmpty() || !(role.get() instanceof QuorumRole.Active)) {
+            return;
+        }
         var verdicts = new ArrayList<HistoryRequest.Verdict>();
         brokers.ask(image, ids)
                 .forEach((id, logs) -> new LogReview(image, id, logs).verdict().ifPresent(verdicts::add));
