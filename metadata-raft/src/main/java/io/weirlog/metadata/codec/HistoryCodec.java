@@ -66,6 +66,7 @@ final class HistoryCodec {
                 .setStage(STAGES.stored(review.stage()))
                 .addAllForeign(Fields.numbers(review.foreign()))
                 .addAllHolders(Fields.numbers(review.holders()))
+                .addAllLogless(Fields.numbers(review.logless()))
                 .setSurplus(review.surplus())
                 .addAllDiscarded(Fields.numbers(review.discarded()))
                 .build();
@@ -76,6 +77,7 @@ final class HistoryCodec {
                 STAGES.constant(record.getStage()),
                 Fields.brokers(record.getForeignList()),
                 Fields.brokers(record.getHoldersList()),
+                Fields.brokers(record.getLoglessList()),
                 record.getSurplus(),
                 Fields.brokers(record.getDiscardedList()));
     }

@@ -34,7 +34,7 @@ public record LogEnd(BrokerId broker, long startOffset, long endOffset, long syn
                 .orElse(List.of());
     }
 
-    private int lastEpoch() {
+    int lastEpoch() {
         return epochs.isEmpty() ? -1 : epochs.getFirst().epoch();
     }
 

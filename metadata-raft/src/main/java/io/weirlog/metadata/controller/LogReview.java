@@ -8,6 +8,7 @@ import io.weirlog.metadata.command.HistoryRequest.Verdict;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.metadata.image.Recovery;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -132,8 +133,10 @@ public final class LogReview {
         var own = best(false).or(() -> best(true)).orElseThrow();
         var foreign = best(true).orElse(own);
         var winner = own.end().endOffset() > 0 && holds(own, foreign) ? own : foreign;
-        var rival = holds(winner, own)
-                ? answers().filter(log -> differ(winner, log)).findFirst()
+        var rival = mayDisplace(winner, own)
+                ? answers()
+                        .filter(log -> differ(winner, log) || wasLeftBehind(log, winner))
+                        .findFirst()
                 : Optional.of(own);
         return rival.isPresent()
                 ? verdictOf(Step.CONFLICT, rival.get().broker(), List.of())
@@ -162,6 +165,27 @@ public final class LogReview {
         return one.equals(other) || (one.written().covers(other.written()) && !differ(one, other));
     }
 
+    /// Clients may just have written to the current history's log, so equal epochs alone do not justify giving it up.
+    private static boolean mayDisplace(Log winner, Log own) {
+        boolean isEmpty = own.end().startOffset() == own.end().endOffset();
+        return winner.equals(own)
+                || (holds(winner, own)
+                        && (isEmpty || haveEqualBatch(winner, own).isPresent()));
+    }
+
+    /// Whether an earlier recovery went on without the log's last records. An ordinary election drops only
+    /// unacknowledged ones, and its epoch does not jump.
+    private static boolean wasLeftBehind(Log log, Log winner) {
+        int last = log.written().lastEpoch();
+        return !holds(winner, log)
+                && winner.written().epochs().stream()
+                                .mapToInt(later -> later.epoch() - last)
+                                .filter(distance -> distance > 0)
+                                .min()
+                                .orElse(0)
+                        >= Recovery.EPOCH_MARGIN / 2;
+    }
+
     private static boolean differ(Log one, Log other) {
         return !haveEqualBatch(one, other).orElse(true);
     }
@@ -181,7 +205,7 @@ public final class LogReview {
             return true;
         }
         var log = logs.get(replica);
-        if (log == null || !haveEqualBatch(leader, log).orElse(false)) {
+        if (log == null || !haveEqualBatch(leader, log).orElse(log.end().endOffset() == 0)) {
             return false;
         }
         // The replica may have begun an epoch without records that the leader's history began elsewhere.

@@ -102,7 +102,7 @@ final class ElectionRules {
         var event = switch (partition.review().stage()) {
             case SERVING ->
                 PartitionChange.uncleanElection(state, topic, candidate).of(partition);
-            case COLLECTING, STOPPED -> candidate.flatMap(new ReviewChange(state, topic, partition)::chosen);
+            case COLLECTING, STOPPED -> candidate.flatMap(new ReviewChange(state, topic, partition)::elected);
             case CONFLICT -> Optional.<MetadataEvent.PartitionChanged>empty();
         };
         return event.isPresent()

@@ -2,12 +2,14 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.BrokerLists;
 import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
@@ -30,7 +32,8 @@ final class HistoryRules {
     /// Leader epochs have 31 bits. They count the seconds from 2020 to 2080.
     private static final long CLOCK_MILLIS_MIN = 1_577_836_800_000L;
     private static final long CLOCK_MILLIS_MAX = 3_471_292_800_000L;
-    private static final int EPOCH_MARGIN = 10_000;
+    private static final int PRODUCER_ID_RANGES = 1 << 16;
+    private static final long PRODUCER_IDS_PER_RANGE = 1L << 26;
 
     private HistoryRules() {}
 
@@ -97,7 +100,7 @@ final class HistoryRules {
         var events = new ArrayList<MetadataEvent>();
         events.add(new MetadataEvent.HistoryChanged(
                 state.history().with(era, index - state.index()).with(recovery)));
-        events.add(new MetadataEvent.ProducerIdsAllocated(idAfter(state.nextProducerId(), cause)));
+        events.add(new MetadataEvent.ProducerIdsAllocated(producerIdAfter(state.nextProducerId(), cause, era)));
         for (var topic : state.topics().byNames()) {
             for (var partition : topic.partitions()) {
                 events.add(new ReviewChange(state, topic, partition)
@@ -105,6 +108,13 @@ final class HistoryRules {
             }
         }
         return new Decision(events, new MetadataReply.Done(index));
+    }
+
+    /// A wrong clock gives all recoveries of one copy the same id, so the era's random id picks a range beyond it.
+    private static long producerIdAfter(long known, Recovery.Cause cause, History.Era era) {
+        long id = idAfter(known, cause);
+        boolean isByClock = id / IDS_PER_MILLI == cause.atMillis();
+        return isByClock ? id : id + Math.floorMod(era.id(), PRODUCER_ID_RANGES) * PRODUCER_IDS_PER_RANGE;
     }
 
     private static long idAfter(long known, Recovery.Cause cause) {
@@ -115,7 +125,7 @@ final class HistoryRules {
     static LeaderEpoch epochAfter(int known, Recovery.Cause cause) {
         int byClock = (int) ((millis(cause) - CLOCK_MILLIS_MIN) / 1_000);
         // Elections can come faster than one a second, so a clock that is only just ahead does not suffice.
-        return new LeaderEpoch(Math.max(byClock, Math.addExact(known, EPOCH_MARGIN)));
+        return new LeaderEpoch(Math.max(byClock, Math.addExact(known, Recovery.EPOCH_MARGIN)));
     }
 
     private static long millis(Recovery.Cause cause) {
@@ -165,7 +175,29 @@ final class HistoryRules {
                 }
             }
         }
-        return changed(state, new Recovery(false, now.cause(), List.of(), now.excused(), now.adopted()));
+        var absent = BrokerLists.those(now.excused(), broker -> !state.isLive(broker));
+        return changed(state, new Recovery(false, now.cause(), List.of(), absent, now.adopted()));
+    }
+
+    /// An excuse covers one absence. The broker's report ends it while the recovery is open, and its return later on.
+    static History afterChangeOf(BrokerImage broker, History history) {
+        var recovery = history.recovery();
+        return broker.fenced() || recovery.open() || !recovery.excused().contains(broker.id())
+                ? history
+                : history.with(recovery.without(broker.id()));
+    }
+
+    /// Running clients cause internal topics to be created. A new one would take the name of one that is still to be
+    /// adopted, with the offsets and transactions in it.
+    static void checkNewTopic(MetadataState state, String name, CommandProblems problems) {
+        var awaited = state.history().recovery().awaited();
+        if (!awaited.isEmpty() && ReservedTopics.contains(name)) {
+            problems.addPassing(
+                    RejectReason.INVALID_RECOVERY,
+                    "a recovery waits for the brokers %s, which may have %s",
+                    awaited,
+                    name);
+        }
     }
 
     private static Decision changed(MetadataState state, Recovery recovery) {

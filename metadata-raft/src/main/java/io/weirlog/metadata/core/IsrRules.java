@@ -150,6 +150,8 @@ final class IsrRules {
         return Optional.ofNullable(state.brokers().get(member.id()))
                 .filter(broker -> broker.epoch().equals(member.epoch()))
                 .filter(broker -> !broker.fenced())
+                .filter(broker -> before.isHostedBy(broker.id())
+                        && !before.review().foreign().contains(broker.id()))
                 .filter(broker -> !(joins && broker.draining()))
                 .isPresent();
     }

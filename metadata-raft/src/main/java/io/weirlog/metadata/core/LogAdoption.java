@@ -54,12 +54,12 @@ final class LogAdoption {
                         || !deleted.contains(log.id().topicId()))
                 .filter(log -> log.lastEpoch() <= RestoreRules.FIRST_EPOCH_MAX)
                 .forEach(this::adopt);
-        if (report.last() && !state.isLive(report.broker())) {
+        if (report.last()) {
             for (var topic : state.topics().byNames()) {
                 topic.partitions().stream()
                         .filter(partition -> partition.replicas().contains(report.broker()))
                         .forEach(partition -> new ReviewChange(state, topic, partition)
-                                .started(report.foreign())
+                                .reported(report.broker(), report.foreign())
                                 .ifPresent(this::add));
             }
         }

@@ -262,7 +262,8 @@ public final class MetadataState {
     }
 
     private MetadataState with(BrokerImage broker) {
-        return with(nodes.withBrokers(brokers().plus(broker.id(), broker)));
+        return with(nodes.withBrokers(brokers().plus(broker.id(), broker))
+                .withHistory(HistoryRules.afterChangeOf(broker, history())));
     }
 
     private MetadataState with(Nodes changed) {

@@ -67,6 +67,12 @@ final class ReassignmentRules {
                     "of %s only replicas to be dropped hold all records: wait until one of %s is in sync"
                             .formatted(name, reassignment.all()));
         }
+        if (dropsUncomparedLog(state, partition, reassignment.all())) {
+            return Decision.reject(
+                    RejectReason.WOULD_LOSE_RECORDS,
+                    "a replica to be dropped may have the most complete log of %s: wait until the recovery has compared it"
+                            .formatted(name));
+        }
         var reply = new MetadataReply.Done(state.index());
         if (partition.reassignment().equals(Optional.of(reassignment))) {
             return new Decision(List.of(), reply);
@@ -101,6 +107,15 @@ final class ReassignmentRules {
                 problems.add(RejectReason.INVALID_REPLICAS, "broker %s is out of service or about to stop", broker);
             }
         }
+    }
+
+    private static boolean dropsUncomparedLog(MetadataState state, PartitionImage partition, List<BrokerId> kept) {
+        var review = partition.review();
+        return partition.replicas().stream()
+                .filter(replica ->
+                        review.holders().contains(replica) || review.foreign().contains(replica))
+                .anyMatch(replica -> !kept.contains(replica)
+                        && !state.history().recovery().excused().contains(replica));
     }
 
     /// Replicas that joined in a move under way may be the only ones left in sync: they must not be dropped then.

@@ -24,6 +24,7 @@ final class ReviewChange {
     private final TopicImage topic;
     private final PartitionImage before;
     private List<BrokerId> replicas;
+    private List<BrokerId> eligible;
     private Optional<Reassignment> reassignment;
     private LeaderEpoch epoch;
     private PartitionReview review;
@@ -33,6 +34,7 @@ final class ReviewChange {
         this.topic = topic;
         this.before = before;
         replicas = before.replicas();
+        eligible = before.eligibleLeaderReplicas();
         reassignment = before.reassignment();
         epoch = before.leaderEpoch();
         review = before.review();
@@ -54,6 +56,7 @@ final class ReviewChange {
                     review.isStopped() ? review.stage() : stage,
                     review.foreign(),
                     List.of(),
+                    review.logless(),
                     review.surplus(),
                     review.discarded());
         }
@@ -80,6 +83,7 @@ final class ReviewChange {
                     review.stage(),
                     review.foreign(),
                     review.holders(),
+                    review.logless(),
                     review.surplus() + 1 + before.addingReplicas().size(),
                     review.discarded());
         }
@@ -95,15 +99,23 @@ final class ReviewChange {
                         lastEpoch, state.history().recovery().cause());
             }
         }
-        if (review.isStopped()) {
+        if (review.isStopped() && (lastEpoch > 0 || !review.logless().contains(broker))) {
             review = review.at(review.stage(), List.of(broker));
         }
         return changed();
     }
 
-    /// A starting replica has reported all its logs, perhaps without one of this partition.
-    Optional<PartitionChanged> started(boolean isForeign) {
-        stopForStartOf(isForeign);
+    /// A replica has reported all its logs, perhaps without one of this partition.
+    Optional<PartitionChanged> reported(BrokerId broker, boolean isForeign) {
+        if (!state.isLive(broker)) {
+            stopForStartOf(isForeign);
+        }
+        if (isForeign) {
+            eligible = BrokerLists.minus(eligible, broker); // The other history may have removed its log.
+        }
+        if (review.isStopped() && !review.holders().contains(broker)) {
+            review = review.withLogless(broker);
+        }
         return changed();
     }
 
@@ -152,6 +164,16 @@ final class ReviewChange {
         return changed();
     }
 
+    /// An unclean election ranks logs by their epochs, which cannot decide between two histories.
+    Optional<PartitionChanged> elected(BrokerId leader) {
+        long histories = review.holders().stream()
+                .filter(state::isLive)
+                .map(review.foreign()::contains)
+                .distinct()
+                .count();
+        return histories > 1 ? Optional.empty() : chosen(leader);
+    }
+
     /// An operator has chosen a log. Equal epochs of two histories may hold different records, so the other logs cannot
     /// be truncated by their epochs then.
     Optional<PartitionChanged> chosen(BrokerId leader) {
@@ -178,7 +200,9 @@ final class ReviewChange {
     }
 
     private Optional<PartitionChanged> changed() {
-        return review.equals(before.review()) && epoch.equals(before.leaderEpoch())
+        return review.equals(before.review())
+                        && epoch.equals(before.leaderEpoch())
+                        && eligible.equals(before.eligibleLeaderReplicas())
                 ? Optional.empty()
                 : Optional.of(event(before.partitionEpoch() + 1));
     }
@@ -202,7 +226,7 @@ final class ReviewChange {
                 before.leader().filter(isTrusted),
                 epoch,
                 partitionEpoch,
-                BrokerLists.those(before.eligibleLeaderReplicas(), isTrusted),
+                BrokerLists.those(eligible, isTrusted),
                 reassignment,
                 before.cleanSince(),
                 BrokerLists.those(before.lostPower(), isTrusted),

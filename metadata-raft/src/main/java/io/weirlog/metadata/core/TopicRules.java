@@ -51,6 +51,7 @@ final class TopicRules {
         var problems = new CommandProblems();
         var partitions = new NewPartitions(0, topic.partitions(), topic.replicationFactor(), topic.replicas());
         checkName(state, topic, problems);
+        HistoryRules.checkNewTopic(state, topic.name(), problems);
         partitions.check(state, problems);
         ConfigRules.check(state, topic.configs(), topic.replicationFactor(), problems);
         ArchiveRules.checkConfigs(state, topic.name(), Map.of(), topic.configs(), problems);

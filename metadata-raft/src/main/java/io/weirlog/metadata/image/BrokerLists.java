@@ -27,6 +27,6 @@ public final class BrokerLists {
     }
 
     static List<BrokerId> sorted(List<BrokerId> list) {
-        return list.stream().distinct().sorted().toList();
+        return list.isEmpty() ? List.of() : list.stream().distinct().sorted().toList();
     }
 }

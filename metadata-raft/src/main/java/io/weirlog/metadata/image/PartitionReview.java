@@ -11,15 +11,21 @@ import java.util.List;
 /// | `SERVING` | the leader has all records of a foreign log | `SERVING`, and that replica follows |
 /// | `SERVING` | the leader lacks some, or there is no leader | `STOPPED` |
 /// | `COLLECTING`, `STOPPED` | all brokers have reported, and one log continues the others | `SERVING` |
-/// | `COLLECTING`, `STOPPED` | two histories have written different records | `CONFLICT` |
+/// | `COLLECTING`, `STOPPED` | two histories may have written different records | `CONFLICT` |
 /// | any but `SERVING` | an operator chooses a log | `SERVING` |
 ///
 /// @param foreign the replicas whose logs come from another history. They neither lead nor follow yet
 /// @param holders the replicas of a stopped partition that had a log before it stopped
+/// @param logless the replicas of a stopped partition that have reported no log, and then created an empty one
 /// @param surplus the number of adopted replicas. As many replicas without a log leave when the partition resumes
 /// @param discarded the brokers that must set their log aside before they host the partition again
 public record PartitionReview(
-        Stage stage, List<BrokerId> foreign, List<BrokerId> holders, int surplus, List<BrokerId> discarded) {
+        Stage stage,
+        List<BrokerId> foreign,
+        List<BrokerId> holders,
+        List<BrokerId> logless,
+        int surplus,
+        List<BrokerId> discarded) {
     public static final PartitionReview NONE = serving(List.of(), List.of());
 
     public enum Stage {
@@ -33,11 +39,12 @@ public record PartitionReview(
     public PartitionReview {
         foreign = BrokerLists.sorted(foreign);
         holders = BrokerLists.sorted(holders);
+        logless = BrokerLists.sorted(logless);
         discarded = BrokerLists.sorted(discarded);
     }
 
     public static PartitionReview serving(List<BrokerId> foreign, List<BrokerId> discarded) {
-        return new PartitionReview(Stage.SERVING, foreign, List.of(), 0, discarded);
+        return new PartitionReview(Stage.SERVING, foreign, List.of(), List.of(), 0, discarded);
     }
 
     public boolean isStopped() {
@@ -50,11 +57,15 @@ public record PartitionReview(
     }
 
     public PartitionReview at(Stage next, List<BrokerId> moreHolders) {
-        return new PartitionReview(next, foreign, BrokerLists.union(holders, moreHolders), surplus, discarded);
+        return new PartitionReview(next, foreign, BrokerLists.union(holders, moreHolders), logless, surplus, discarded);
+    }
+
+    public PartitionReview withLogless(BrokerId replica) {
+        return new PartitionReview(stage, foreign, holders, BrokerLists.plus(logless, replica), surplus, discarded);
     }
 
     public PartitionReview with(List<BrokerId> nowForeign, List<BrokerId> nowDiscarded) {
-        return new PartitionReview(stage, nowForeign, holders, surplus, nowDiscarded);
+        return new PartitionReview(stage, nowForeign, holders, logless, surplus, nowDiscarded);
     }
 
     /// A foreign log that leaves the replicas uncompared is set aside.

@@ -14,6 +14,9 @@ public record Recovery(boolean open, Cause cause, List<BrokerId> awaited, List<B
     public static final Recovery NONE =
             new Recovery(false, new Cause(false, 0, 0, 0), List.of(), List.of(), Adopted.NONE);
 
+    /// A recovery raises each leader epoch by at least this much.
+    public static final int EPOCH_MARGIN = 10_000;
+
     /// @param forced whether `metadata force-single` opened the recovery, and not a node that had seen other metadata
     /// @param atMillis since 1970
     /// @param formerIndex that the metadata had before

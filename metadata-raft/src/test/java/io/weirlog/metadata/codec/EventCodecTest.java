@@ -63,6 +63,7 @@ class EventCodecTest {
                     PartitionReview.Stage.CONFLICT,
                     List.of(new BrokerId(1)),
                     List.of(new BrokerId(2)),
+                    List.of(new BrokerId(4)),
                     1,
                     List.of(new BrokerId(3))));
 
