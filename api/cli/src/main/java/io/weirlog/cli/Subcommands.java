@@ -10,6 +10,7 @@ import io.weirlog.cli.cluster.ConfigCommand;
 import io.weirlog.cli.cluster.ControllerCommand;
 import io.weirlog.cli.cluster.DiskCommand;
 import io.weirlog.cli.cluster.ExplainCommand;
+import io.weirlog.cli.cluster.RecoveryCommand;
 import io.weirlog.cli.conformance.ConformanceCommand;
 import io.weirlog.cli.group.GroupCommand;
 import io.weirlog.cli.inspect.LogCommand;
@@ -54,6 +55,7 @@ final class Subcommands {
             new Entry("log", LogCommand::new),
             new Entry("controller", ControllerCommand::new),
             new Entry("metadata", MetadataCommand::new),
+            new Entry("recovery", RecoveryCommand::new),
             new Entry("user", AccessCommands.UserCommand::new),
             new Entry("token", AccessCommands.TokenCommand::new),
             new Entry("role", AccessCommands.RoleCommand::new),

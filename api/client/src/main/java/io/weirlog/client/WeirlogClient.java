@@ -61,6 +61,11 @@ public final class WeirlogClient implements AutoCloseable {
         return new Settings(calls, Optional.empty());
     }
 
+    /// The recovery from metadata that went back.
+    public Recoveries recoveries() {
+        return new Recoveries(calls);
+    }
+
     /// The nodes that keep the metadata.
     public Controllers controllers() {
         return controllers;

@@ -25,6 +25,7 @@ import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
 import java.net.InetAddress;
@@ -69,6 +70,7 @@ class StrangersTest {
             ProducerServiceGrpc.getServiceDescriptor(),
             QueueServiceGrpc.getServiceDescriptor(),
             QuorumServiceGrpc.getServiceDescriptor(),
+            RecoveryServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor(),
             ServerReflectionGrpc.getServiceDescriptor(),
             TransactionServiceGrpc.getServiceDescriptor());

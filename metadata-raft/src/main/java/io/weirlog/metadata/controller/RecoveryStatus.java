@@ -10,6 +10,8 @@ import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The state of the open or the last recovery, as far as the metadata show it.
@@ -52,15 +54,26 @@ public record RecoveryStatus(
                                 && !recovery.excused().contains(replica)));
             }
         }
-        var expiring = image.topics().stream().filter(topic -> recovery.open() && expires(topic));
+        var expiring = image.topics().stream()
+                .filter(topic -> recovery.open() && !deletingConfigs(topic).isEmpty());
         return new RecoveryStatus(recovery, List.copyOf(waitingFor), comparing, conflicts, lost, expiring.toList());
     }
 
-    private static boolean expires(TopicImage topic) {
+    /// The effective configs by which the topic deletes records.
+    public static Map<String, String> deletingConfigs(TopicImage topic) {
         var configs = TopicConfigs.effective(topic.configs());
-        return configs.isCompacted()
-                || configs.limit(TopicConfigs.RETENTION_MS).isPresent()
-                || configs.limit(TopicConfigs.RETENTION_BYTES).isPresent()
-                || !configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
+        var deleting = new TreeMap<String, String>();
+        if (configs.isCompacted()) {
+            deleting.put(TopicConfigs.CLEANUP_POLICY, configs.text(TopicConfigs.CLEANUP_POLICY));
+        }
+        if (configs.list(TopicConfigs.CLEANUP_POLICY).contains("delete")) {
+            for (var name : List.of(TopicConfigs.RETENTION_MS, TopicConfigs.RETENTION_BYTES)) {
+                configs.limit(name).ifPresent(limit -> deleting.put(name, Long.toString(limit)));
+            }
+        }
+        if (!configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty()) {
+            deleting.put(TopicConfigs.RETENTION_QUEUE, configs.text(TopicConfigs.RETENTION_QUEUE));
+        }
+        return deleting;
     }
 }

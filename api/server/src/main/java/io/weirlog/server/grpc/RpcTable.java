@@ -21,6 +21,7 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class RpcTable {
                     balance(),
                     backups(),
                     quorum(),
+                    recovery(),
                     settings(),
                     access(),
                     selfService(),
@@ -179,6 +181,14 @@ public final class RpcTable {
                 cluster(QuorumServiceGrpc.getHashMetadataMethod(), Rpc.Kind.READING, DESCRIBE),
                 // They have in them what passwords are checked by.
                 cluster(QuorumServiceGrpc.getExportMetadataMethod(), Rpc.Kind.CHANGING, ALTER));
+    }
+
+    private static Stream<Rpc> recovery() {
+        return Stream.of(
+                cluster(RecoveryServiceGrpc.getDescribeRecoveryMethod(), Rpc.Kind.MONITORING, DESCRIBE),
+                cluster(RecoveryServiceGrpc.getContinueRecoveryMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(RecoveryServiceGrpc.getChooseLogMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(RecoveryServiceGrpc.getEndRecoveryMethod(), Rpc.Kind.CHANGING, ALTER));
     }
 
     private static Stream<Rpc> settings() {

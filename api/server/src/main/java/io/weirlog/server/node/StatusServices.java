@@ -12,6 +12,7 @@ import io.weirlog.server.explain.TroubleTimes;
 import io.weirlog.server.grpc.admin.ClusterApi;
 import io.weirlog.server.grpc.admin.ExplainApi;
 import io.weirlog.server.grpc.admin.FlappingReplicas;
+import io.weirlog.server.grpc.admin.RecoveryApi;
 import io.weirlog.server.grpc.admin.Snapshots;
 import io.weirlog.server.grpc.group.GroupServices;
 import io.weirlog.server.grpc.queue.QueueApi;
@@ -84,7 +85,13 @@ final class StatusServices implements BrokerPart {
                 broker.executor);
         var explain = new ExplainApi(
                 snapshots, coordinators.groups.api(), coordinators.transactionApi, queues, broker.access.fixed());
-        forClients = List.of(queues.definition(), cluster.definition(), explain.definition(), quorum.definition());
+        var recovery = new RecoveryApi(broker.topics, reports, metadata.requests(), broker.executor);
+        forClients = List.of(
+                queues.definition(),
+                cluster.definition(),
+                explain.definition(),
+                quorum.definition(),
+                recovery.definition());
     }
 
     private static void startMeters(BrokerContext broker, CoordinatorServices coordinators) {

@@ -227,8 +227,8 @@ public final class ClusterApi {
         return CheckStopResponse.newBuilder()
                 .setSafe(check.isSafe() && silentControllers.equals(Optional.of(List.of())))
                 .addAllSilentControllers(silentControllers.orElse(List.of()))
-                .addAllUnavailable(named(image, check.unavailable()))
-                .addAllUnderMinInSync(named(image, check.underMinInSync()))
+                .addAllUnavailable(named(image, check.unavailable(), PARTITIONS_NAMED_MAX))
+                .addAllUnderMinInSync(named(image, check.underMinInSync(), PARTITIONS_NAMED_MAX))
                 .setLeadershipsToMove(LeadershipsToMove.of(image, broker.id()))
                 .setDraining(broker.draining())
                 .setFenced(broker.fenced())
@@ -236,9 +236,9 @@ public final class ClusterApi {
                 .build();
     }
 
-    private static List<NamedPartition> named(MetadataImage image, List<TopicPartition> partitions) {
+    static List<NamedPartition> named(MetadataImage image, List<TopicPartition> partitions, int max) {
         return partitions.stream()
-                .limit(PARTITIONS_NAMED_MAX)
+                .limit(max)
                 .flatMap(id -> image.topic(id.topicId()).stream()
                         .map(topic -> NamedPartition.newBuilder()
                                 .setTopic(topic.name())

@@ -37,6 +37,7 @@ import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
+import io.weirlog.v1.RecoveryServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.wire.Problems;
@@ -82,6 +83,7 @@ class AccessMatrixTest {
                     ClusterServiceGrpc.getServiceDescriptor(),
                     QueueServiceGrpc.getServiceDescriptor(),
                     QuorumServiceGrpc.getServiceDescriptor(),
+                    RecoveryServiceGrpc.getServiceDescriptor(),
                     SettingsServiceGrpc.getServiceDescriptor(),
                     AccessServiceGrpc.getServiceDescriptor(),
                     ExplainServiceGrpc.getServiceDescriptor(),

@@ -1,0 +1,136 @@
+package io.weirlog.cli.cluster;
+
+import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Converters;
+import io.weirlog.cli.support.Json;
+import io.weirlog.client.PartitionRef;
+import java.time.Duration;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "recovery",
+        description = "Recover from metadata that went back to an older state.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            RecoveryCommand.Status.class,
+            RecoveryCommand.Continue.class,
+            RecoveryCommand.Choose.class,
+            RecoveryCommand.End.class
+        })
+public final class RecoveryCommand {
+    @Command(name = "status", description = "Show what was found, what is lost, and the next step.")
+    static final class Status extends ClientCommand {
+        @Override
+        public Integer call() {
+            try (var client = bootstrap.client()) {
+                var recovery = client.recoveries().describe();
+                print(new RecoveryText(recovery)::status, () -> RecoveryJson.of(recovery));
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "continue",
+            description = {
+                "Go on without the brokers that are down.",
+                "Partitions resume without the records that only those brokers have."
+            })
+    static final class Continue extends ClientCommand {
+        private static final Duration PAUSE = Duration.ofMillis(500);
+        private static final int PAUSES_MAX = 60;
+
+        @Override
+        public Integer call() throws CommandFailed, InterruptedException {
+            try (var client = bootstrap.client()) {
+                var brokers = client.recoveries().skipAbsentBrokers();
+                var skipped = new TreeSet<>(brokers.skipped());
+                // A lost broker counts as in service until its session ends.
+                for (int pauses = 0; !brokers.awaited().isEmpty(); pauses++) {
+                    if (pauses == PAUSES_MAX) {
+                        throw new CommandFailed(
+                                "the recovery still waits for " + RecoveryText.brokers(brokers.awaited())
+                                        + ", and skips no broker in service: check that broker's log or stop it, and try again");
+                    }
+                    Thread.sleep(PAUSE);
+                    brokers = client.recoveries().skipAbsentBrokers();
+                    skipped.addAll(brokers.skipped());
+                }
+                print(
+                        () -> skipped.isEmpty()
+                                ? "no recovery waits for a broker"
+                                : "the recovery continues without " + RecoveryText.brokers(skipped),
+                        () -> Json.object("skipped_brokers", Json.ids(skipped)));
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "choose",
+            description = {
+                "Resume a partition in conflict with one broker's log.",
+                "The other brokers keep their logs as *.stray directories."
+            })
+    static final class Choose extends ClientCommand {
+        private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
+
+        @Parameters(paramLabel = "TOPIC-PARTITION", description = "The partition, such as orders-0.")
+        private String name = "";
+
+        @Option(names = "--broker", required = true, paramLabel = "ID", description = "The broker whose log stays.")
+        private int broker;
+
+        @Override
+        public Integer call() throws CommandFailed {
+            var parts = PARTITION.matcher(name);
+            if (!parts.matches()) {
+                throw new CommandFailed(name + " is not a partition: name the topic and the number, as in orders-0");
+            }
+            var partition = new PartitionRef(parts.group(1), Integer.parseInt(parts.group(2)));
+            try (var client = bootstrap.client()) {
+                boolean changed = client.recoveries().choose(partition, Converters.brokerId(broker));
+                print(
+                        () -> changed
+                                ? name + " resumes with the log of broker " + broker + "; the others are kept as strays"
+                                : "broker " + broker + " already leads " + name,
+                        () -> Json.object("changed", new JsonPrimitive(changed)));
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(name = "end", description = "End the recovery. Retention and compaction delete records again.")
+    static final class End extends ClientCommand {
+        @Mixin
+        private final Confirmation confirmation = new Confirmation();
+
+        @Override
+        public Integer call() throws CommandFailed {
+            try (var client = bootstrap.client()) {
+                var recovery = client.recoveries().describe();
+                var text = new RecoveryText(recovery);
+                if (recovery.open()) {
+                    if (text.isBlocked()) {
+                        throw new CommandFailed("the recovery cannot end yet. " + text.next());
+                    }
+                    confirmation.require(streams(), text.findings() + "\n\nEnd the recovery?", "changed");
+                }
+                boolean changed = recovery.open() && client.recoveries().end();
+                print(
+                        () -> changed ? "the recovery has ended" : "no recovery is open",
+                        () -> Json.object("changed", new JsonPrimitive(changed)));
+            }
+            return ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.weirlog.client;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.v1.ChooseLogRequest;
+import io.weirlog.v1.ConflictingLog;
+import io.weirlog.v1.ContinueRecoveryRequest;
+import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.EndRecoveryRequest;
+import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.StoppedPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/// Guides the recovery from metadata that went back. Every call blocks, and may be repeated. Thread-safe.
+public final class Recoveries {
+    private final UnaryCalls calls;
+    private final Duration timeout;
+
+    Recoveries(UnaryCalls calls) {
+        this.calls = calls;
+        this.timeout = calls.connections().config().requestTimeout();
+    }
+
+    /// Returns the open recovery, or else the last one.
+    public RecoveryDescription describe() {
+        var answer = calls.call(
+                RecoveryServiceGrpc.getDescribeRecoveryMethod(), DescribeRecoveryRequest.getDefaultInstance(), timeout);
+        var cause = new RecoveryDescription.Cause(
+                Instant.ofEpochSecond(answer.getOpenTime().getSeconds()),
+                answer.getForced(),
+                answer.getFormerIndex(),
+                answer.getSeenIndex());
+        var found = answer.getFoundPartitionsList().stream()
+                .map(one -> new PartitionRef(one.getTopic(), one.getPartition()));
+        var expiring = answer.getExpiringTopicsList().stream()
+                .map(one -> new RecoveryDescription.Expiring(one.getTopic(), new TreeMap<>(one.getConfigsMap())));
+        return new RecoveryDescription(
+                answer.getOpen(),
+                answer.hasOpenTime() ? Optional.of(cause) : Optional.empty(),
+                brokers(answer.getAwaitedBrokerIdsList(), answer.getSkippedBrokerIdsList()),
+                new RecoveryDescription.Found(
+                        List.copyOf(answer.getFoundTopicsList()), found.toList(), answer.getFoundLogCount()),
+                answer.getStoppedPartitionsList().stream()
+                        .map(Recoveries::stopped)
+                        .toList(),
+                answer.getStoppedPartitionCount(),
+                expiring.toList(),
+                answer.getExpiringTopicCount());
+    }
+
+    /// Stops waiting for the brokers that are down. A broker that has only just failed stays awaited until its session
+    /// ends, and needs another call.
+    ///
+    /// @return the brokers that this call has skipped, and those that are still awaited
+    public RecoveryDescription.Brokers skipAbsentBrokers() {
+        var request = ContinueRecoveryRequest.newBuilder().setRequestId(ToProto.newRequestId());
+        var answer = calls.call(RecoveryServiceGrpc.getContinueRecoveryMethod(), request.build(), timeout);
+        return brokers(answer.getAwaitedBrokerIdsList(), answer.getSkippedBrokerIdsList());
+    }
+
+    /// Resumes a partition with this broker's log. The other logs are kept as strays.
+    ///
+    /// @return false if the broker was the leader already
+    /// @throws WeirlogException `INVALID_REQUEST` without a conflict, or if the broker has no replica in service
+    public boolean choose(PartitionRef partition, BrokerId broker) {
+        var request = ChooseLogRequest.newBuilder()
+                .setRequestId(ToProto.newRequestId())
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setBrokerId(broker.value());
+        return calls.call(RecoveryServiceGrpc.getChooseLogMethod(), request.build(), timeout)
+                .getChanged();
+    }
+
+    /// Ends the recovery, which allows deletions again.
+    ///
+    /// @return false if none was open
+    /// @throws WeirlogException `INVALID_REQUEST` if a broker has not reported its logs, or a conflict is left
+    public boolean end() {
+        var request = EndRecoveryRequest.newBuilder().setRequestId(ToProto.newRequestId());
+        return calls.call(RecoveryServiceGrpc.getEndRecoveryMethod(), request.build(), timeout)
+                .getChanged();
+    }
+
+    private static RecoveryDescription.Brokers brokers(List<Integer> awaited, List<Integer> skipped) {
+        return new RecoveryDescription.Brokers(
+                awaited.stream().map(BrokerId::new).toList(),
+                skipped.stream().map(BrokerId::new).toList());
+    }
+
+    private static RecoveryDescription.Stopped stopped(StoppedPartition stopped) {
+        var reason = switch (stopped.getReason()) {
+            case STOP_REASON_CONFLICT -> RecoveryDescription.Reason.CONFLICT;
+            case STOP_REASON_NO_LOG -> RecoveryDescription.Reason.NO_LOG;
+            case STOP_REASON_WAITING, STOP_REASON_UNSPECIFIED, UNRECOGNIZED -> RecoveryDescription.Reason.WAITING;
+        };
+        return new RecoveryDescription.Stopped(
+                new PartitionRef(stopped.getTopic(), stopped.getPartition()),
+                reason,
+                stopped.getLogsList().stream().map(Recoveries::log).toList());
+    }
+
+    private static RecoveryDescription.Log log(ConflictingLog log) {
+        return new RecoveryDescription.Log(
+                new BrokerId(log.getBrokerId()),
+                log.getLostHistory(),
+                log.hasLogStartOffset() ? OptionalLong.of(log.getLogStartOffset()) : OptionalLong.empty(),
+                log.hasLogEndOffset() ? OptionalLong.of(log.getLogEndOffset()) : OptionalLong.empty());
+    }
+}
