@@ -72,6 +72,11 @@ public final class MetadataImage {
         return history().recovery().open();
     }
 
+    /// Whether an open recovery may still find partitions of the topic that this image lacks.
+    public boolean mayAdopt(TopicId id) {
+        return isRecovering() && !state.topics().deleted().contains(id);
+    }
+
     public Optional<TopicImage> topic(String name) {
         return state.topics().byName(name);
     }

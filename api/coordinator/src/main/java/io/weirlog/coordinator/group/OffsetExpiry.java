@@ -72,8 +72,11 @@ final class OffsetExpiry {
         wallAheadMillis = ahead;
     }
 
-    /// Offsets of topics that were deleted go at once.
+    /// Offsets of topics that were deleted go at once. An open recovery may still find an unknown topic.
     void forgetVanished(Group group, Changes changes) {
+        if (topics.topics().isRecovering()) {
+            return;
+        }
         for (var partition : List.copyOf(group.offsets().keySet())) {
             if (topics.topics().topic(partition.topicId()).isEmpty()) {
                 changes.put(new GroupRecord.OffsetRemoved(group.id(), partition));

@@ -56,6 +56,11 @@ public final class Topics {
         return recovering;
     }
 
+    /// Whether the topic is unknown, but an open recovery may still find it.
+    public boolean mayReturn(TopicId id) {
+        return recovering && !names.containsKey(id);
+    }
+
     public long metadataIndex() {
         return metadataIndex;
     }

@@ -75,7 +75,8 @@ final class Subscriptions {
             }
         }
         for (var source : List.copyOf(queue.sources())) {
-            if (!kept.contains(source.partition().topicId())) {
+            var topic = source.partition().topicId();
+            if (!kept.contains(topic) && !topics.mayReturn(topic)) {
                 remove(queue, source, topics, changes);
             }
         }

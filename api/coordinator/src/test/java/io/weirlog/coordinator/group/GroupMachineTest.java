@@ -480,4 +480,14 @@ class GroupMachineTest {
         page = bench.ask(GroupReply.Listed.class, new GroupRequest.ListGroups("", -1));
         assertEquals(List.of(), page.groups());
     }
+
+    @Test
+    void offsetsWaitForATopicThatARecoveryMayFind() {
+        bench.result(commit("a", bench.join("a").epoch(), 1, 5));
+        bench.topicsBecome(new Topics(2, Map.of(), true));
+        bench.failOver();
+        assertEquals(Map.of(1, 5L), bench.committed());
+        bench.topicsBecome(new Topics(3, Map.of(), false));
+        assertEquals(Map.of(), bench.committed());
+    }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.group.Topics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -242,5 +243,18 @@ class QueueAdministrationTest {
                 .trouble()
                 .map(QueueDescription.Trouble::why)
                 .orElse("");
+    }
+
+    @Test
+    void aCursorWaitsForATopicThatARecoveryMayFind() {
+        put(bench.mail, 2);
+        bench.create(settings());
+        bench.settle(bench.take(1).getFirst().settle(Verdict.DONE));
+        var all = bench.topics.now().byName();
+        bench.topics.history.add(new Topics(100, Map.of(), true));
+        bench.reload();
+        bench.topics.history.add(new Topics(101, all, true));
+        bench.announceTopics();
+        assertEquals("mail 1-2", bench.text(bench.take(2)));
     }
 }

@@ -48,7 +48,9 @@ public final class RelayedMarkers implements MarkerLeaders {
     }
 
     static Place place(TopicPartition partition, MetadataImage image) {
-        return image.partition(partition).map(RelayedMarkers::place).orElseGet(Place.Gone::new);
+        return image.partition(partition)
+                .map(RelayedMarkers::place)
+                .orElseGet(() -> image.mayAdopt(partition.topicId()) ? new Place.Nowhere() : new Place.Gone());
     }
 
     private static Place place(PartitionImage partition) {

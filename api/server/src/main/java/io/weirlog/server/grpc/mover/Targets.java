@@ -56,13 +56,8 @@ final class Targets {
         var image = topics.image();
         var topic = image.topic(address.partition().topicId());
         if (topic.isEmpty()) {
-            // A recovery may still find the topic.
-            boolean mayReturn = image.isRecovering()
-                    && !image.state()
-                            .topics()
-                            .deleted()
-                            .contains(address.partition().topicId());
-            return image.index() >= address.metadataIndex() && !mayReturn
+            return image.index() >= address.metadataIndex()
+                            && !image.mayAdopt(address.partition().topicId())
                     ? new Target.Deleted()
                     : new Target.Unavailable();
         }
