@@ -109,7 +109,7 @@ class TransactionalClientsTest {
                 led.topics,
                 led.settings,
                 led.appends(memory, 1L << 40, transactions),
-                new ProducerIds(LedPartition.SELF, nobody, false),
+                new ProducerIds(LedPartition.SELF, nobody, () -> 0, false),
                 new RequestMonitor(LedPartition.SELF, facts.limits(), new SimpleMeterRegistry()),
                 Optional.empty(),
                 methods);

@@ -43,7 +43,11 @@ final class DataServices implements BrokerPart {
         unread = RequestMemory.ofTheTransport(config.limits());
         broker.monitor.measure("unread", unread::bytesInUse);
         broker.monitor.measure("append", memory::bytesInUse);
-        producerIds = new ProducerIds(config.nodeId(), broker.metadata.requests(), authorizer.isOn());
+        producerIds = new ProducerIds(
+                config.nodeId(),
+                broker.metadata.requests(),
+                () -> broker.metadata.feed().image().history().skipped(),
+                authorizer.isOn());
         markers = new MarkerRoutes(broker.topics, broker.partitions);
         transactions = broker.resources.opened(new TransactionServices(
                 broker.topics,

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ public final class ProducerIds {
 
     private final BrokerId self;
     private final MetadataClient metadata;
+    private final LongSupplier skippedIndexes;
     private final boolean owned;
     private final Deque<CompletableFuture<Long>> waiters = new ArrayDeque<>();
     private final Deque<Block> blocks = new ArrayDeque<>();
@@ -38,7 +40,9 @@ public final class ProducerIds {
     private Optional<BrokerEpoch> epoch = Optional.empty();
 
     /// What is left of one, at least one id.
-    private record Block(long first, long end) {}
+    ///
+    /// @param index of the metadata that gave it
+    private record Block(long first, long end, long index) {}
 
     /// There is no id to be had now.
     public static final class NoneLeftException extends RuntimeException {
@@ -49,8 +53,10 @@ public final class ProducerIds {
         }
     }
 
+    /// @param skippedIndexes the number of metadata indexes that recoveries have skipped
     /// @param owned whether ids carry the mark of their owner: unless `auth.mode` is off
-    public ProducerIds(BrokerId self, MetadataClient metadata, boolean owned) {
+    public ProducerIds(BrokerId self, MetadataClient metadata, LongSupplier skippedIndexes, boolean owned) {
+        this.skippedIndexes = skippedIndexes;
         this.owned = owned;
         this.self = self;
         this.metadata = metadata;
@@ -92,6 +98,8 @@ public final class ProducerIds {
                                 : waiters.size() + " producers wait already"));
                 return result;
             }
+            // A lost history may have given out the same block before the recovery (M5).
+            blocks.removeIf(block -> block.index() < skippedIndexes.getAsLong());
             waiters.add(result);
             asks = !asking && left() < IDS_LOW + waiters.size();
             asking |= asks;
@@ -114,7 +122,7 @@ public final class ProducerIds {
                 var waiter = waiters.remove();
                 var block = blocks.remove();
                 if (block.first() + 1 < block.end()) {
-                    blocks.addFirst(new Block(block.first() + 1, block.end()));
+                    blocks.addFirst(new Block(block.first() + 1, block.end(), block.index()));
                 }
                 answers.add(() -> waiter.complete(block.first()));
             }
@@ -136,8 +144,8 @@ public final class ProducerIds {
         var asksAgain = false;
         synchronized (this) {
             asking = false;
-            if (reply instanceof MetadataReply.ProducerIdsAllocated(var first, var count, var _)) {
-                blocks.add(new Block(first, first + count));
+            if (reply instanceof MetadataReply.ProducerIdsAllocated(var first, var count, var index)) {
+                blocks.add(new Block(first, first + count, index));
                 asksAgain = left() < waiters.size();
                 asking = asksAgain;
             } else {

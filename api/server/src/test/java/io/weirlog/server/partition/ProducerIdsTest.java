@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,7 @@ class ProducerIdsTest {
     /// What was asked of the metadata and is not answered yet.
     private final List<CompletableFuture<MetadataReply>> asked = new ArrayList<>();
 
+    private final AtomicLong skipped = new AtomicLong();
     private final ProducerIds ids = new ProducerIds(
             new BrokerId(1),
             command -> {
@@ -34,10 +36,11 @@ class ProducerIdsTest {
                 asked.add(answer);
                 return answer;
             },
+            skipped::get,
             false);
 
     private void give(long first) {
-        asked.removeFirst().complete(new MetadataReply.ProducerIdsAllocated(first, BLOCK, 1));
+        asked.removeFirst().complete(new MetadataReply.ProducerIdsAllocated(first, BLOCK, skipped.get() + 1));
     }
 
     private static String failure(CompletableFuture<Long> id) {
@@ -105,5 +108,17 @@ class ProducerIdsTest {
         var third = ids.next();
         give(3);
         assertEquals(3, third.join());
+    }
+
+    @Test
+    void aRecoveryVoidsTheBlockInUse() {
+        ids.registered(new BrokerEpoch(5));
+        give(7_000);
+        skipped.set(1L << 50);
+        var next = ids.next();
+        assertFalse(next.isDone());
+        give(90_000);
+        assertEquals(90_000, next.join());
+        assertEquals(90_001, ids.next().join());
     }
 }

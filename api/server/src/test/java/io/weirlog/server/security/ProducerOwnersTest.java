@@ -8,7 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
@@ -26,6 +32,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -125,5 +132,22 @@ class ProducerOwnersTest {
         for (long id : new long[] {-1, 7, 1L << 32, MetadataLimits.PRODUCER_IDS_END - 1}) {
             assertTrue(ProducerOwners.mayUse(ANN, id, false), Long.toHexString(id));
         }
+    }
+
+    @Test
+    void idsHaveOwnersAfterARecovery() {
+        var level = new MetadataEvent.FeatureLevelFinalized(4);
+        var open = new MetadataCommand.AlterHistory(
+                new RequestId(new UUID(1, 2)), new HistoryRequest.Open(Optional.empty(), 1_800_000_000_000L));
+        long number = MetadataMachine.apply(MetadataState.EMPTY.evolve(level), 1, open)
+                .state()
+                .nextProducerId();
+        long id = ProducerOwners.ofClient(number, ANN);
+        assertTrue(ProducerOwners.mayUse(ANN, id, false));
+        assertFalse(ProducerOwners.mayUse(NOBODY.provedToBe("bob"), id, true));
+        assertTrue(ProducerOwners.mayUse(ANN, ProducerOwners.ofTransactions(number), true));
+        assertFalse(ProducerOwners.mayUse(ANN, ProducerOwners.ofTransactions(number), false));
+        assertTrue(ProducerOwners.mayUse(ANN, number, false));
+        assertTrue(id > 1L << 32 && id < 1L << 52, "it differs from all ids before the recovery");
     }
 }
