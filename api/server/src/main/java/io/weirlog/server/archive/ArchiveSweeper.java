@@ -9,6 +9,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +68,7 @@ public final class ArchiveSweeper {
         }
         forgetDeletedTopics(floor, current);
         // The floor alone would do, unless the controllers were put back from an older copy.
-        var sweep = new Sweep(List.of(Heads.of(floor), Heads.of(current)));
+        var sweep = new Sweep(List.of(Heads.of(floor), Heads.of(current)), Recovered.of(current));
         for (var prefix : floor.state().archives().sweptPrefixes()) {
             if (!sparedPrefixes.contains(prefix)) {
                 sweep.cluster(prefix, floor.archivePrefix().equals(Optional.of(prefix)));
@@ -107,6 +109,31 @@ public final class ArchiveSweeper {
         }
     }
 
+    /// No head names the uploads of a lost history, and their local copies may be gone. They look like expired objects,
+    /// so all objects from before a recovery stay until their topic's `retention.ms` has passed since it began.
+    private record Recovered(long versionsEnd, Set<String> archiveIds) {
+        static Recovered of(MetadataImage image) {
+            var history = image.history();
+            long ageMillis =
+                    System.currentTimeMillis() - history.recovery().cause().atMillis();
+            return new Recovered(
+                    history.skipped(),
+                    image.topics().stream()
+                            .filter(topic -> history.hasHadRecovery() && retains(topic, ageMillis))
+                            .map(topic -> topic.archive().id().toString())
+                            .collect(Collectors.toSet()));
+        }
+
+        private static boolean retains(TopicImage topic, long ageMillis) {
+            long retentionMillis = TopicConfigs.effective(topic.configs()).longValue(TopicConfigs.RETENTION_MS);
+            return retentionMillis < 0 || ageMillis < retentionMillis;
+        }
+
+        long firstSweptVersion(String archiveId) {
+            return archiveIds.contains(archiveId) ? versionsEnd : 0;
+        }
+    }
+
     @FunctionalInterface
     private interface FolderVisitor {
         void visit(String folder, String name) throws IOException;
@@ -114,11 +141,13 @@ public final class ArchiveSweeper {
 
     private final class Sweep {
         private final List<Heads> roots;
+        private final Recovered recovered;
         private long deleted;
         private int failuresInARow;
         private @Nullable IOException firstFailure;
 
-        Sweep(List<Heads> roots) {
+        Sweep(List<Heads> roots, Recovered recovered) {
+            this.recovered = recovered;
             this.roots = roots;
         }
 
@@ -131,6 +160,7 @@ public final class ArchiveSweeper {
                             partition(
                                     folder,
                                     isOwn,
+                                    isOwn ? recovered.firstSweptVersion(archiveId) : 0,
                                     roots.stream()
                                             .map(heads -> heads.inUse(archiveId, Integer.parseInt(number), source))
                                             .toList());
@@ -161,11 +191,13 @@ public final class ArchiveSweeper {
             }
         }
 
-        private void partition(String folder, boolean isOwn, List<ObjectsInUse> users) throws IOException {
+        private void partition(String folder, boolean isOwn, long versionMin, List<ObjectsInUse> users)
+                throws IOException {
             store.forEachPage(folder, page -> {
                 for (var object : page.objects()) {
                     var key = ArchiveKey.parse(object.key());
                     if (key.isPresent()
+                            && key.get().version() >= versionMin
                             && isUnused(key.get(), isOwn, users)
                             && !image.get().isRecovering()) {
                         store.delete(object.key());

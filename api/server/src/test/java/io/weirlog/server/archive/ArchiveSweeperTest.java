@@ -11,13 +11,18 @@ import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.HistoryPosition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -170,5 +175,32 @@ class ArchiveSweeperTest {
         var id = scene.topic().id();
         scene.apply(new MetadataCommand.DeleteTopic(scene.request(), id));
         return id;
+    }
+
+    @Test
+    void theUploadsOfALostHistoryStayForTheirRetention() throws Exception {
+        for (long ageMillis : new long[] {0, Duration.ofDays(2).toMillis()}) {
+            var scene = UploadScene.of("retention.ms=" + Duration.ofDays(1).toMillis());
+            scene.archive("a", "b");
+            var copy = scene.image().state();
+            scene.archive("c");
+            var lost = scene.head();
+            scene.state = copy.evolve(new MetadataEvent.FeatureLevelFinalized(4));
+            var open = new HistoryRequest.Open(
+                    Optional.of(new HistoryPosition(copy.history().origin(), 7, 1_000)),
+                    System.currentTimeMillis() - ageMillis);
+            var epoch = scene.image().broker(UploadScene.BROKER).orElseThrow().epoch();
+            var report = new HistoryRequest.Report(UploadScene.BROKER, epoch, false, List.of(), true);
+            for (var step : List.of(open, report, new HistoryRequest.End())) {
+                scene.apply(new MetadataCommand.AlterHistory(scene.request(), step));
+            }
+            scene.deleteBefore(2);
+
+            scene.sweep(scene.image());
+
+            assertEquals(
+                    ageMillis == 0,
+                    scene.store.objects().containsKey(lost.manifestKey().orElseThrow()));
+        }
     }
 }

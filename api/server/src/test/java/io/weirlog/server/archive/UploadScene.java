@@ -60,7 +60,7 @@ import java.util.stream.Stream;
 final class UploadScene implements ReplicationClock {
     static final long INTERVAL = 1_000;
     static final int ROUND_BYTES = 500;
-    private static final BrokerId BROKER = new BrokerId(1);
+    static final BrokerId BROKER = new BrokerId(1);
 
     final FaultyStore store = new FaultyStore();
     final FaultyStorage disk = FaultyStorage.ofOneThread(1);
@@ -74,7 +74,7 @@ final class UploadScene implements ReplicationClock {
 
     private final Random random = new Random(1);
     private final Queue<Runnable> owner = new ArrayDeque<>();
-    private MetadataState state = MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(3));
+    MetadataState state = MetadataState.EMPTY.evolve(new MetadataEvent.FeatureLevelFinalized(3));
     private Offset epochStart = Offset.ZERO;
 
     /// @param configs each as `key=value`
