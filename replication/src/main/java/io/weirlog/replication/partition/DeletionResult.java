@@ -16,6 +16,9 @@ public sealed interface DeletionResult {
     /// The topic's `cleanup.policy` does not contain `delete`.
     record OnlyCompacted() implements DeletionResult {}
 
+    /// A recovery of the cluster suspends all deletions (M6).
+    record Held() implements DeletionResult {}
+
     /// This broker does not lead the partition.
     record NotLeader() implements DeletionResult {}
 

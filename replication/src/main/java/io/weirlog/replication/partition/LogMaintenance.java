@@ -146,6 +146,7 @@ public final class LogMaintenance {
             return completedFuture(new DeletionResult.OnlyCompacted());
         }
         return switch (leader.get().judgeDeletion(before)) {
+            case DeletionDecision.Delete _ when config.held() -> completedFuture(new DeletionResult.Held());
             case DeletionDecision.Delete(var start)
             when openLog.tier().isEnabled() -> {
                 var deletion = new ArchiveDeletion(leader.get().epoch(), start, new CompletableFuture<>());

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// | are at least two epochs old otherwise | unsure |
 /// | may precede an unclean election that the feature level does not record | unsure |
 /// | lie below the watermark of a complete replica, whose log is compacted | unsure |
-/// | lie before the leader's start | none, or unsure after an unclean election |
+/// | lie before the leader's start | none, or unsure after an unclean election and during a recovery |
 ///
 /// @param from the first offset to keep
 record RiskyCut(Offset from, Risk risk) {
@@ -37,7 +37,7 @@ record RiskyCut(Offset from, Risk risk) {
                 .isPresent();
         var from = cut.isBefore(log.start()) ? log.start() : cut;
         if (!from.isBefore(log.end())) {
-            return isOverruled && from.isAfter(log.end())
+            return (isOverruled || assignment.logConfig().held()) && from.isAfter(log.end())
                     ? Optional.of(new RiskyCut(log.start(), Risk.UNSURE))
                     : Optional.empty();
         }

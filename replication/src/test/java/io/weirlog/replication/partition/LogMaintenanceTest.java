@@ -129,6 +129,19 @@ class LogMaintenanceTest {
         assertEquals(new DeletionResult.NotLeader(), delete(0));
     }
 
+    @Test
+    void aRecoverySuspendsRetentionAndDeletions() throws Exception {
+        var config = LogConfig.builder().segmentBytes(2_000).retentionBytes(OptionalLong.of(1));
+        broker.host(config.held(true).build());
+        for (var i = 0; i < 40; i++) {
+            broker.append();
+        }
+        assertEquals(new DeletionResult.Held(), delete(10));
+        assertEquals(Offset.ZERO, broker.leading().log().logStartOffset());
+        broker.assign(List.of(SELF), Optional.of(SELF), 4, config.held(false).build());
+        await(() -> broker.leading().log().logStartOffset().value() > 10);
+    }
+
     private static DeletionResult begins(long offset) {
         return new DeletionResult.Begins(new Offset(offset));
     }

@@ -171,6 +171,7 @@ public final class DeleteRecordsCalls {
                 case DeletionResult.Begins _, DeletionResult.OutOfRange _ ->
                     leading.in(id, view.epoch()).thenApply(leads -> leads ? result : new DeletionResult.NotLeader());
                 case DeletionResult.OnlyCompacted _,
+                        DeletionResult.Held _,
                         DeletionResult.NotLeader _,
                         DeletionResult.Overloaded _,
                         DeletionResult.Unconfirmed _,
@@ -224,6 +225,13 @@ public final class DeleteRecordsCalls {
             case DeletionResult.OutOfRange(var logStart, var highWatermark) ->
                 refused(wanted, ServerProblems.beyondHighWatermark(wanted.getOffset(), logStart, highWatermark));
             case DeletionResult.OnlyCompacted() -> refused(wanted, ServerProblems.onlyCompacted(topic));
+            case DeletionResult.Held() ->
+                refused(
+                        wanted,
+                        Problems.problem(
+                                Status.Code.FAILED_PRECONDITION,
+                                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
+                                "topic '" + topic + "' keeps all records until the cluster's recovery has ended"));
             case DeletionResult.EndUnknown() -> refused(wanted, ServerProblems.opening(topic, id.partition()));
             case DeletionResult.NotLeader() -> {
                 var refused = refused(wanted, topics.notLeader(topic, id)).toBuilder();
