@@ -47,7 +47,7 @@ final class SmallFileCheck {
         if (lines.size() < 2
                 || !lines.get(0).equals("0")
                 || !lines.get(1).equals(String.valueOf(lines.size() - 2))
-                || !lines.stream().skip(2).allMatch(line -> line.matches("\\d{1,9} \\d{1,18}"))) {
+                || !lines.stream().skip(2).allMatch(line -> line.matches("1?\\d{1,9} \\d{1,18}"))) {
             find(LogFiles.EPOCHS, 0, "it is not a version, a count and as many epochs");
             return starts;
         }
