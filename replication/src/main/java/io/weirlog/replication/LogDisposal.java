@@ -8,6 +8,7 @@ import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DiskThreads;
+import io.weirlog.replication.directory.HistoryMarks;
 import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.directory.StoredLogs;
@@ -31,6 +32,7 @@ final class LogDisposal {
     private final KnownWatermarks watermarks;
     private final KeptTails tails;
     private final StoredLogs stored;
+    private final HistoryMarks marks;
     private final LogDirectoryQueue turns;
     private final DiskThreads threads;
     private final LogCleaner cleaner;
@@ -43,6 +45,7 @@ final class LogDisposal {
         this.watermarks = disks.watermarks;
         this.tails = disks.tails;
         this.stored = disks.stored();
+        this.marks = disks.marks();
         this.turns = turns;
         this.threads = threads;
         this.cleaner = cleaner;
@@ -115,10 +118,11 @@ final class LogDisposal {
     }
 
     void deleteStrays(Set<TopicId> deleted) {
+        deleteTails(deleted);
         for (var root : directories.online()) {
             deleteLater(
                     root.resolve(KeptTails.FOLDER),
-                    () -> stored.strays(root).forEach(stray -> deleteIfOf(deleted, stray)));
+                    () -> marks.deletableStrays(root).forEach(stray -> deleteIfOf(deleted, stray)));
         }
     }
 

@@ -84,7 +84,7 @@ public final class ReplicaAssignments {
         disposal.deleteRemoved(expected, isRemoved);
     }
 
-    /// Deletes the stray directories of deleted topics, in the background.
+    /// Deletes the stray directories and cut records of deleted topics, in the background.
     public void deleteStrays(Set<TopicId> deleted) {
         if (!deleted.isEmpty()) {
             disposal.deleteStrays(deleted);

@@ -4,8 +4,10 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.JournalReplay;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectories;
 import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.replication.directory.DirectoryGenerations;
 import io.weirlog.replication.directory.DirectoryReports;
 import io.weirlog.replication.directory.FailedSyncs;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -123,8 +126,13 @@ public final class ReplicaDisks {
         return states;
     }
 
+    /// Replaces the absent directories of the configuration, before the first partition is assigned.
+    public void setAbsent(AbsentDirectories absent) {
+        directories.uncertain().setAbsent(absent);
+    }
+
     /// See `UncertainLogs.problems`.
-    public List<String> uncertainDirectories() {
+    public List<DirectoryAdvice> uncertainDirectories() {
         return directories.uncertain().problems();
     }
 
@@ -172,8 +180,19 @@ public final class ReplicaDisks {
         return marks;
     }
 
+    /// The marks that show which metadata a log had followed before this start. A log without a saved watermark has
+    /// none: it may be newer than its directory's mark, or an operator has put it there.
+    public List<String> marksOf(StoredLogs.Log log) {
+        return watermarks.ofFormerLife(log.id(), log.directory()).isPresent() ? marks.foundBeside(log) : List.of();
+    }
+
+    /// Forgets the saved watermarks of all other partitions, whose logs a start has deleted or put aside.
+    public void keepWatermarksOf(Set<TopicPartition> hosted) {
+        watermarks.keepOnly(hosted);
+    }
+
     public StoredLogs stored() {
-        return new StoredLogs(storage, directories);
+        return new StoredLogs(storage, directories, failures::failed);
     }
 
     public DirectoryReports reports() {

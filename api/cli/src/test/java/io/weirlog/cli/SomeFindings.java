@@ -76,7 +76,7 @@ final class SomeFindings {
                 new SetupFinding.Underused(BROKER, 0, 9, true),
                 new SetupFinding.Underused(BROKER, 0, 9, false),
                 new SetupFinding.ListenerMissing(BROKER, "kafka.port", List.of(BROKER)),
-                new ClusterFinding.DirectoryFailed(BROKER, "/data: broken", Optional.empty()),
+                new ClusterFinding.DirectoryFailed(BROKER, "/data: broken", Optional.empty(), Optional.empty()),
                 new ClusterFinding.DirectoryLate(BROKER, "/data", 3_000),
                 new ClusterFinding.DirectoryFull(BROKER, "/data", Optional.empty(), List.of("__offsets", topic)),
                 new ClusterFinding.GroupsLoading(BROKER, 2, Optional.empty()),

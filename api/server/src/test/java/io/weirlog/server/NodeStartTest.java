@@ -14,6 +14,7 @@ import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
+import io.weirlog.server.node.directory.KnownDirectories;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +147,31 @@ class NodeStartTest {
         assertRefused(spread("a", "b"), "have the same directory.id");
         SmallFiles.replace(new FileStorage(), properties, text);
         TestNode.start(spread("a", "b")).close();
+    }
+
+    @Test
+    @Tag("long")
+    void theMetadataNameAMissingDirectoryThatTheNodeHasForgotten() throws IOException, NodeStartException {
+        try (var node = TestNode.start(spread("b", "a"))) {
+            node.createTopic("orders", 1, Map.of());
+            node.append("orders", 0, "one");
+        }
+        var home = spread("a").dataDir();
+        var id = Files.readString(home.resolve("data-directories")).split("\t", 2)[0];
+        Files.delete(home.resolve("data-directories"));
+        for (int starts = 0; starts < 2; starts++) {
+            try (var node = TestNode.start(spread("a"))) {
+                assertTrue(node.fetch("orders", 0, 0).hasProblem());
+                var explained = node.client().admin().explain().cluster().toString();
+                assertTrue(explained.contains("Data directory " + id + " of broker 1 keeps replicas"), explained);
+                assertTrue(explained.contains("give-up " + home + " " + id), explained);
+            }
+        }
+        assertEquals(List.of(UUID.fromString(id)), KnownDirectories.giveUp(home, Path.of(id)));
+        try (var node = TestNode.start(spread("a"))) {
+            node.append("orders", 0, "two");
+            assertEquals(List.of("two"), node.values("orders", 0));
+        }
     }
 
     @Test

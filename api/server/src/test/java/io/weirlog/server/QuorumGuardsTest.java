@@ -135,6 +135,30 @@ class QuorumGuardsTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aBrokerDoesNotReplaceItsNamesakeInAnotherQuorum() throws Exception {
+        try (var cluster = new TestCluster(folder.resolve("own"), 2, 1);
+                var other = new TestCluster(folder.resolve("other"), 2, 1)) {
+            cluster.start(1, 2);
+            cluster.node(1).createTopic("orders", 2, Map.of());
+            cluster.stop(2);
+            other.start(1, 2);
+            other.stop(2);
+            var elsewhere = other.config(1).cluster().controllers().getFirst();
+            cluster.with(
+                    2,
+                    ConfigKeys.CONTROLLER_QUORUM,
+                    "1@127.0.0.1:" + elsewhere.raftPort() + ":" + elsewhere.internalPort());
+
+            var refusal = assertThrows(
+                    NodeStartException.class,
+                    () -> Node.start(cluster.config(2)).close());
+
+            assertTrue(String.valueOf(refusal.getMessage()).contains("no broker 2 with these data directories"));
+        }
+    }
+
     /// As by a chart that is told to run its controllers apart.
     @Test
     @Tag("long")

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Checks that a starting broker deletes the logs of replicas that were removed in its absence (M3). A broker rightly
-/// keeps such a log after disk faults, a rollback or an unclean election, and while the partition has no leader.
+/// keeps such a log after disk faults, a rollback or an unclean election, while the partition has no leader, and if
+/// it crashed before it had saved a mark and a watermark for the log.
 final class RemovedLogs {
     private static final Set<Ingredient> DOUBTS = Set.of(
             Operation.RISING_LEVEL,
@@ -34,10 +35,10 @@ final class RemovedLogs {
         var disks = life.partitions().disks();
         try {
             this.logs = DOUBTS.stream().anyMatch(life.cluster.plan::has)
-                            || disks.marks().found().isEmpty()
                     ? List.of()
                     : disks.stored().all().stream()
                             .filter(log -> log.id().topicId().equals(ClusterSim.TOPIC) && !hasStray(log))
+                            .filter(log -> !disks.marksOf(log).isEmpty())
                             .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

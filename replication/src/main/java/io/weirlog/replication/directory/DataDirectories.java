@@ -299,8 +299,10 @@ public final class DataDirectories {
         return strays;
     }
 
+    /// The logs of an offline folder keep their names: its journal or a recovery may still need them.
     private synchronized List<Path> unexpected(Set<String> expected) {
-        return all().filter(directory -> !expected.contains(nameOf(directory)))
+        return partitions().stream()
+                .filter(directory -> !expected.contains(nameOf(directory)))
                 .sorted()
                 .toList();
     }

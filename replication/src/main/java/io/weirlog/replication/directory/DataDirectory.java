@@ -9,7 +9,12 @@ import java.util.UUID;
 ///
 /// @param problem why it cannot be used in this life of the broker; empty if it can
 /// @param id by which the metadata know it; empty if it could not be read
-public record DataDirectory(Path path, Optional<String> problem, Optional<UUID> id) {
+/// @param advice present if the remedy for the problem is known
+public record DataDirectory(Path path, Optional<String> problem, Optional<UUID> id, Optional<DirectoryAdvice> advice) {
+    public DataDirectory(Path path, Optional<String> problem, Optional<UUID> id) {
+        this(path, problem, id, Optional.empty());
+    }
+
     public DataDirectory(Path path, Optional<String> problem) {
         this(path, problem, Optional.empty());
     }

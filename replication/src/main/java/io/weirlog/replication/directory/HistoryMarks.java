@@ -27,7 +27,7 @@ public final class HistoryMarks {
     private final DataDirectories directories;
     private final BiConsumer<Path, IOException> failed;
     private final Map<Path, Directory> folders = new LinkedHashMap<>();
-    private final List<String> found = new ArrayList<>();
+    private final Map<Path, List<String>> found = new LinkedHashMap<>();
     private volatile String newest = "";
 
     private final class Directory {
@@ -71,12 +71,17 @@ public final class HistoryMarks {
                 marks.removeLast();
             }
             if (marks.isEmpty()) {
+                StrayDirectories.keepAll(storage, path);
                 storage.openForWrite(file(mark)).close();
                 marks.add(mark);
             } else if (!marks.contains(mark)) {
                 storage.rename(file(marks.getFirst()), file(mark));
                 marks.set(0, mark);
             }
+        }
+
+        synchronized boolean isMarked() {
+            return !marks.isEmpty();
         }
 
         private Path file(String mark) {
@@ -93,7 +98,7 @@ public final class HistoryMarks {
             try {
                 var folder = new Directory(path);
                 folders.put(path, folder);
-                found.addAll(folder.marks);
+                found.put(path, List.copyOf(folder.marks));
             } catch (IOException e) {
                 LOG.error("the data directory {} cannot be used: its partitions stay offline", path, e);
                 directories.fail(path, e.toString());
@@ -103,7 +108,12 @@ public final class HistoryMarks {
 
     /// The marks that the directories had at the start.
     public List<String> found() {
-        return List.copyOf(found);
+        return found.values().stream().flatMap(List::stream).toList();
+    }
+
+    /// The marks that the data directory of a log had at the start.
+    public List<String> foundBeside(StoredLogs.Log log) {
+        return found.getOrDefault(StorageFailures.folderOf(log.directory()), List.of());
     }
 
     public void useTimer(Path path, DelayedTasks timer) {
@@ -125,5 +135,13 @@ public final class HistoryMarks {
     /// Makes the newest mark durable in one directory.
     public void store(Path path) {
         Objects.requireNonNull(folders.get(path)).store();
+    }
+
+    /// Lists the strays that go with their topic. Those from before the directory's first mark stay, because earlier
+    /// versions have promised that. Waits for the disk.
+    public List<Path> deletableStrays(Path path) {
+        return Objects.requireNonNull(folders.get(path)).isMarked()
+                ? StrayDirectories.deletableIn(storage, path)
+                : List.of();
     }
 }

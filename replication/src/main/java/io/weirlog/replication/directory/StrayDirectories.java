@@ -1,9 +1,12 @@
 package io.weirlog.replication.directory;
 
 import io.weirlog.log.storage.DeletedDirectory;
+import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -13,6 +16,8 @@ import java.util.stream.Stream;
 final class StrayDirectories {
     private static final int STRAYS_OF_A_NAME_MAX = 1000;
     private static final Pattern STRAY = Pattern.compile(".*\\.stray[0-9]*");
+    /// An empty file of this name lets a stray outlive its topic.
+    private static final String KEEP = "keep";
 
     private StrayDirectories() {}
 
@@ -40,6 +45,29 @@ final class StrayDirectories {
                         KeptTails.names(storage, directory).stream().map(directory::resolve))
                 .mapToLong(file -> sizeOrZero(storage, file))
                 .sum();
+    }
+
+    static List<Path> deletableIn(Storage storage, Path root) {
+        return in(storage, root)
+                .filter(stray -> {
+                    var names = KeptTails.names(storage, stray); // An unreadable stray has none.
+                    return !names.isEmpty() && !names.contains(KEEP);
+                })
+                .toList();
+    }
+
+    static void keepAll(Storage storage, Path root) throws IOException {
+        for (var stray : in(storage, root).toList()) {
+            try {
+                storage.openForWrite(stray.resolve(KEEP)).close();
+                storage.syncDirectory(stray);
+            } catch (IOException e) {
+                // A stray that an operator has made read-only must not fail its disk, and cannot be emptied either.
+                if (DiskFull.isCauseOf(e) || SystemLimitException.isCauseOf(e)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     static Stream<Path> in(Storage storage, Path root) {

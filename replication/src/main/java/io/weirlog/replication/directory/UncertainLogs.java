@@ -15,9 +15,6 @@ import java.util.TreeSet;
 ///
 /// Logs are named as their directories are. Thread-safe.
 public final class UncertainLogs {
-    /// Separates the cause of a problem from its remedy.
-    public static final String REMEDY = ". What to do: ";
-
     private static final int NAMED_MAX = 3;
 
     private AbsentDirectories absent;
@@ -29,6 +26,10 @@ public final class UncertainLogs {
 
     UncertainLogs(AbsentDirectories absent) {
         this.absent = absent;
+    }
+
+    public synchronized void setAbsent(AbsentDirectories directories) {
+        absent = directories;
     }
 
     synchronized boolean hasAbsentDirectory() {
@@ -108,13 +109,15 @@ public final class UncertainLogs {
         return "it is empty or not in data.dirs, and may have held " + some(missing);
     }
 
-    /// Describes each directory that keeps replicas offline: its path, a colon, the cause, [#REMEDY] and the remedy.
-    public synchronized List<String> problems() {
-        var problems = new ArrayList<String>();
+    /// Describes each directory that keeps replicas offline.
+    public synchronized List<DirectoryAdvice> problems() {
+        var problems = new ArrayList<DirectoryAdvice>();
         if (!missing.isEmpty()) {
             absent.giveUpCommands()
-                    .forEach((path, command) -> problems.add(path + ": " + absence() + REMEDY
-                            + "Put it back, or give its records up with `" + command + "`. Then restart the broker."));
+                    .forEach((path, command) -> problems.add(new DirectoryAdvice(
+                            path.toString(),
+                            absence(),
+                            "Put it back, or give its records up with `" + command + "`. Then restart the broker.")));
         }
         var byFolder = new TreeMap<Path, List<String>>();
         for (var name : doubled) {
@@ -123,9 +126,10 @@ public final class UncertainLogs {
                         .add(name);
             }
         }
-        byFolder.forEach(
-                (folder, names) -> problems.add(folder + ": another data directory also has a log of " + some(names)
-                        + REMEDY + "Stop the broker, add .stray to the name of each unwanted copy, and start it."));
+        byFolder.forEach((folder, names) -> problems.add(new DirectoryAdvice(
+                folder.toString(),
+                "another data directory also has a log of " + some(names),
+                "Stop the broker, add .stray to the name of each unwanted copy, and start it.")));
         return problems;
     }
 

@@ -88,13 +88,15 @@ public final class KnownWatermarks {
             lowered.removeIf(id -> !noted.getOrDefault(id, Offset.ZERO).isAfter(get(id)));
         }
 
+        /// The partition's next log may have other records, so its first [KnownWatermarks#cut] writes the file.
         synchronized void forget(TopicPartition id) {
+            lower(id, Offset.ZERO);
             known.remove(id);
             former.remove(id);
         }
 
         synchronized void keepOnly(Set<TopicPartition> ids) {
-            known.keySet().retainAll(ids);
+            known.keySet().stream().filter(id -> !ids.contains(id)).toList().forEach(this::forget);
         }
 
         /// An owner whose log was cut meanwhile comes after this, and sees what is to be written. Nothing is

@@ -79,7 +79,7 @@ class DataDirectoriesTest {
         assertEquals(
                 List.of(folder.resolve("a/unknown-0.stray"), folder.resolve("b/unknown-0.stray")),
                 directories.quarantineUnexpected(Set.of("orders-0", "recreated-0")));
-        assertTrue(directories.uncertain().problems().getFirst().contains("a log of orders-0. "));
+        assertTrue(directories.uncertain().problems().getFirst().cause().endsWith("a log of orders-0"));
 
         var chosen = folder.resolve(place(directories, "orders-0"));
         assertTrue(directories.uncertain().doubtAbout(chosen).isPresent());

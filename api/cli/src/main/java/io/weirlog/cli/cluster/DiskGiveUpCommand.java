@@ -21,7 +21,7 @@ final class DiskGiveUpCommand extends OutputCommand {
     @Parameters(index = "0", paramLabel = "DIR", description = "The node's data.dir.")
     private Path home = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "LOST", description = "The lost directory, as data.dirs named it.")
+    @Parameters(index = "1", paramLabel = "LOST", description = "The lost directory, as `cluster health` names it.")
     private Path lost = Path.of("");
 
     @Override

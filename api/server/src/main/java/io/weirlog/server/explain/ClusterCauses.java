@@ -132,8 +132,13 @@ public final class ClusterCauses {
 
     private static List<ClusterFinding> failed(BrokerReport report) {
         return report.failedDirectories().stream()
-                .<ClusterFinding>map(
-                        text -> new ClusterFinding.DirectoryFailed(report.broker(), text, since(report, text)))
+                .<ClusterFinding>map(text -> new ClusterFinding.DirectoryFailed(
+                        report.broker(),
+                        text,
+                        since(report, text),
+                        report.advice().stream()
+                                .filter(one -> one.text().equals(text))
+                                .findFirst()))
                 .toList();
     }
 

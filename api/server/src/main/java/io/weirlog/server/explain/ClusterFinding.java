@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.config.TlsMode;
 import io.weirlog.server.status.Vitals;
 import java.util.List;
@@ -26,7 +27,8 @@ public sealed interface ClusterFinding extends Finding {
     record Silent(BrokerId broker) implements ClusterFinding {}
 
     /// @param directory with the reason
-    record DirectoryFailed(BrokerId broker, String directory, Optional<Since> since) implements ClusterFinding {}
+    record DirectoryFailed(BrokerId broker, String directory, Optional<Since> since, Optional<DirectoryAdvice> advice)
+            implements ClusterFinding {}
 
     /// Its disk hangs, or has missed a deadline lately.
     ///

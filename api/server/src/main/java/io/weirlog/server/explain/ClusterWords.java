@@ -1,7 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.replication.directory.UncertainLogs;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.status.Vitals;
@@ -47,8 +47,9 @@ final class ClusterWords {
                         List.of(Commands.weirlog("broker describe", broker)),
                         about(broker));
             case ClusterFinding.DirectoryFailed one
-            when one.directory().contains(UncertainLogs.REMEDY) -> withRemedy(one);
-            case ClusterFinding.DirectoryFailed(var broker, var directory, var _) ->
+            when one.advice().isPresent() ->
+                withRemedy(one.broker(), one.advice().get());
+            case ClusterFinding.DirectoryFailed(var broker, var directory, var _, var _) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_DIRECTORY_FAILED,
                         "Data directory " + directory + " of broker " + broker + " is offline.",
@@ -184,17 +185,14 @@ final class ClusterWords {
     }
 
     /// The broker names the remedy for a directory that is missing, or that holds a second copy of a log.
-    private static FindingText withRemedy(ClusterFinding.DirectoryFailed one) {
-        var text = one.directory();
-        var path = text.split(": ", 2)[0];
-        var remedyAt = text.indexOf(UncertainLogs.REMEDY);
+    private static FindingText withRemedy(BrokerId broker, DirectoryAdvice advice) {
         return new FindingText(
                 FindingKind.FINDING_KIND_DIRECTORY_FAILED,
-                "Data directory " + path + " of broker " + one.broker() + " keeps replicas offline.",
-                text.substring(0, remedyAt) + ".",
-                text.substring(remedyAt + UncertainLogs.REMEDY.length()),
+                "Data directory " + advice.directory() + " of broker " + broker + " keeps replicas offline.",
+                advice.directory() + ": " + advice.cause() + ".",
+                advice.remedy(),
                 List.of(Commands.weirlog("disk list")),
-                about(one.broker(), text));
+                about(broker, advice.text()));
     }
 
     private static FindingText late(ClusterFinding.DirectoryLate one) {

@@ -155,9 +155,10 @@ final class NodeBroker implements AutoCloseable {
     /// @param internal where other nodes reach this one
     void start(Endpoint internal) throws NodeStartException {
         try {
-            new QuorumIdentityCheck(config, metadata.feed(), services.recovery, stopping).await();
+            new QuorumIdentityCheck(config, metadata.feed(), services.recovery, devices.ids(), stopping).await();
             // Before any partition is opened: a new life of the broker gives its partitions new leader epochs.
             var registered = registration(internal).register(cleanStop);
+            recallDirectories();
             reportLogs(registered.epoch());
             services.registered(registered.epoch(), resources);
             awaitOpen(registered.index());
@@ -260,13 +261,21 @@ final class NodeBroker implements AutoCloseable {
                 .await(timeout -> broker.awaitOpen(metadata.feed().image().topics(), index, timeout));
     }
 
+    /// A registration makes the metadata forget absent directories, so each attempt first notes the former ones.
+    private MetadataImage recallDirectories() {
+        var image = metadata.feed().image();
+        image.broker(config.nodeId())
+                .ifPresent(known -> partitions.disks().setAbsent(devices.recall(known.directories())));
+        return image;
+    }
+
     private BrokerRegistration registration(Endpoint internal) {
         var endpoints = new HashMap<>(ports.endpoints());
         endpoints.put(ListenerNames.INTERNAL, internal);
         return new BrokerRegistration(
                 config,
                 metadata.client(),
-                () -> metadata.feed().image().index(),
+                () -> recallDirectories().index(),
                 incarnation,
                 endpoints,
                 devices.ids(),

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -20,8 +23,14 @@ import org.slf4j.LoggerFactory;
 /// Checks that a broker is about to follow the metadata of its own quorum. Another quorum does not know the broker, and
 /// would make all its partitions strays (M3).
 ///
+/// @param directories the ids of the broker's usable data directories
 /// @param stopping reaches 0 when the node stops, which ends the wait
-record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, BrokerRecovery recovery, CountDownLatch stopping) {
+record QuorumIdentityCheck(
+        NodeConfig config,
+        MetadataFeed feed,
+        BrokerRecovery recovery,
+        List<UUID> directories,
+        CountDownLatch stopping) {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumIdentityCheck.class);
     private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");
     /// A controller that has just started may not have all of the metadata yet.
@@ -38,7 +47,7 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, BrokerRecovery 
         }
         long begunNanos = System.nanoTime();
         long reportedNanos = begunNanos;
-        while (feed.image().broker(config.nodeId()).isEmpty() && !wentBack(false)) {
+        while (!isKnown() && !wentBack(false)) {
             long now = System.nanoTime();
             if (feed.image().index() == 0) {
                 begunNanos = now;
@@ -51,6 +60,7 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, BrokerRecovery 
                     return;
                 }
                 throw new NodeStartException("the metadata has no broker " + config.nodeId()
+                        + (feed.image().broker(config.nodeId()).isPresent() ? " with these data directories" : "")
                         + ", but it has partitions (" + partition.get()
                         + "): they belong to another quorum, or the broker was unregistered. Check"
                         + " controller.quorum; if it was unregistered, move its partitions away");
@@ -59,6 +69,15 @@ record QuorumIdentityCheck(NodeConfig config, MetadataFeed feed, BrokerRecovery 
                 throw new NodeStartException("the node stops");
             }
         }
+    }
+
+    /// Another quorum may have a broker of the same id. This one would displace it, and open a recovery there.
+    private boolean isKnown() {
+        var image = feed.image();
+        return image.broker(config.nodeId())
+                .filter(known -> recovery.unknownPosition(image).isEmpty()
+                        || !Collections.disjoint(known.directories(), directories))
+                .isPresent();
     }
 
     /// Whether this broker has followed a lost history of the same quorum.

@@ -96,6 +96,11 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
         return streamThreads;
     }
 
+    /// See [BrokerDirectories#recall].
+    AbsentDirectories recall(List<UUID> registered) {
+        return directories.recall(registered);
+    }
+
     /// Returns the ids of the usable data directories, in their configured order.
     List<UUID> ids() {
         return directories.ids();

@@ -60,13 +60,14 @@ public final class BrokerMetadataPublisher implements MetadataListener {
 
     @Override
     public synchronized void onSnapshot(MetadataImage image) {
-        remember(image, true);
         assigned = image;
         applyCordon(image);
         if (!strayChecked) {
             former.atStart(image);
             strayChecked = true;
         }
+        // The mark vouches for all logs of its directory, so the unexpected ones must be aside by now.
+        remember(image, true);
         former.afterSnapshot(image);
         image.topics().forEach(topic -> assign(image, topic));
         applied(image.index());

@@ -11,6 +11,7 @@ import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.directory.StoredLogs;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,23 +22,27 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
 
     /// Clears the disks of a starting broker, before any log is opened.
     void atStart(MetadataImage image) {
-        var expected = image.partitions(partition -> partition.isHostedBy(self)).stream()
+        var hosted = new HashSet<>(image.partitions(partition -> partition.isHostedBy(self)));
+        var expected = hosted.stream()
                 .map(id -> image.topic(id.topicId()).orElseThrow().name() + "-" + id.partition())
                 .collect(Collectors.toSet());
         if (!image.isRecovering()) {
             partitions.assignments().deleteLeftOver(image.deletedTopics());
-            if (hasFollowed(image)) {
-                partitions.assignments().deleteRemoved(expected, log -> isRemoved(image, log));
-            }
+            partitions.assignments().deleteRemoved(expected, log -> hasFollowed(image, log) && isRemoved(image, log));
         }
         partitions.assignments().quarantineUnexpected(expected);
+        partitions.disks().keepWatermarksOf(hosted);
     }
 
-    private boolean hasFollowed(MetadataImage image) {
-        var marks = partitions.disks().marks().found();
+    /// Whether the log has followed this history since its last recovery. That recovery has raised all
+    /// epochs, so they prove nothing about a log that has missed it.
+    private boolean hasFollowed(MetadataImage image, StoredLogs.Log log) {
+        var marks = partitions.disks().marksOf(log);
         return !marks.isEmpty()
                 && marks.stream()
                         .allMatch(mark -> HistoryPosition.parse(mark)
+                                .filter(position ->
+                                        position.index() >= image.history().skipped())
                                 .map(image::relationTo)
                                 .equals(Optional.of(History.Relation.CONTAINED)));
     }

@@ -86,13 +86,13 @@ public final class BrokerRecovery implements MetadataListener {
     }
 
     /// Runs after the registration, and before any log is opened or moved. The feed includes the registration by then,
-    /// and so everything that was ever committed in its history. It blocks only if a recovery needs this broker.
+    /// and so everything that was ever committed in its history. It blocks only during a recovery.
     ///
     /// @return false if the controllers did not answer; the call must then be repeated
     public boolean reportAtStart(BrokerEpoch epoch) throws IOException, NodeStartException {
         var image = feed.image();
         var seen = unknownPosition(image);
-        if (seen.isEmpty() && !image.history().recovery().wantsReportOf(self)) {
+        if (seen.isEmpty() && !image.isRecovering()) {
             return true;
         }
         var logs = partitions.disks().stored().all();
@@ -109,7 +109,11 @@ public final class BrokerRecovery implements MetadataListener {
             } else if (!image.isRecovering()) {
                 return true;
             }
-            report(epoch, seen.isPresent(), logs);
+            if (seen.isPresent()) {
+                reportByHistory(epoch, image, seen.get(), logs);
+            } else if (image.history().recovery().wantsReportOf(self)) {
+                report(epoch, false, logs.stream().map(BrokerRecovery::found).toList(), true);
+            }
         } catch (CompletionException e) {
             LOG.warn(
                     "waiting to report this broker's logs: {}", Futures.cause(e).getMessage());
@@ -117,6 +121,34 @@ public final class BrokerRecovery implements MetadataListener {
         } catch (Refused e) {
             throw new NodeStartException("the cluster refuses this broker's logs: " + e.getMessage(), e);
         }
+        rename(logs);
+        return true;
+    }
+
+    /// A directory that was offline may return after the others have followed the recovery. Their logs are not foreign.
+    private void reportByHistory(
+            BrokerEpoch epoch, MetadataImage image, HistoryPosition seen, List<StoredLogs.Log> logs) throws Refused {
+        var own = new ArrayList<HistoryRequest.FoundLog>();
+        var foreign = new ArrayList<HistoryRequest.FoundLog>();
+        for (var log : logs) {
+            var marks = partitions.disks().marks().foundBeside(log);
+            boolean isOwn = !marks.isEmpty()
+                    && marks.stream()
+                            .allMatch(mark -> HistoryPosition.parse(mark)
+                                    .filter(at -> at.index() > seen.index()
+                                            && image.relationTo(at).isPast())
+                                    .isPresent());
+            (isOwn ? own : foreign).add(found(log));
+        }
+        if (!own.isEmpty()) {
+            report(epoch, false, own, false);
+        }
+        report(epoch, true, foreign, true);
+    }
+
+    /// Renames the logs of topics that were adopted under another name. A log with a topic's original name goes first,
+    /// because another one may need that name.
+    private void rename(List<StoredLogs.Log> logs) throws IOException {
         for (var log : logs) {
             var name =
                     feed.image().topic(log.id().topicId()).map(TopicImage::name).orElse(log.topic());
@@ -124,7 +156,6 @@ public final class BrokerRecovery implements MetadataListener {
                 partitions.disks().stored().rename(log, name);
             }
         }
-        return true;
     }
 
     /// The position on the disks proves that an operator had raised the level, even if the metadata have lost that.
@@ -142,13 +173,13 @@ public final class BrokerRecovery implements MetadataListener {
         return reply instanceof MetadataReply.Done;
     }
 
-    private void report(BrokerEpoch epoch, boolean isForeign, List<StoredLogs.Log> logs) throws Refused {
+    private void report(BrokerEpoch epoch, boolean isForeign, List<HistoryRequest.FoundLog> logs, boolean isLast)
+            throws Refused {
         int from = 0;
         do {
             int to = Math.min(logs.size(), from + HistoryRequest.ITEMS_MAX);
-            var found =
-                    logs.subList(from, to).stream().map(BrokerRecovery::found).toList();
-            propose(new HistoryRequest.Report(self, epoch, isForeign, found, to == logs.size()));
+            propose(new HistoryRequest.Report(
+                    self, epoch, isForeign, logs.subList(from, to), isLast && to == logs.size()));
             from = to;
         } while (from < logs.size());
     }
@@ -198,7 +229,7 @@ public final class BrokerRecovery implements MetadataListener {
     private void follow(MetadataImage image) throws IOException, Refused {
         var stored = partitions.disks().stored();
         if (image.history().recovery().wantsReportOf(self)) {
-            report(image.broker(self).orElseThrow().epoch(), false, stored.all());
+            report(image.broker(self).orElseThrow().epoch(), false, hostedLogs(image), true);
         }
         var discarded =
                 image.partitions(partition -> partition.review().discarded().contains(self));
@@ -216,6 +247,16 @@ public final class BrokerRecovery implements MetadataListener {
         } else if (discarded.isEmpty()) {
             settledIndex = image.index();
         }
+    }
+
+    /// A running broker reports from memory. The whole cluster waits for it, and one of its disks may hang.
+    private List<HistoryRequest.FoundLog> hostedLogs(MetadataImage image) {
+        var stored = partitions.disks().stored();
+        return image.partitions(partition -> partition.isHostedBy(self)).stream()
+                .map(id -> new HistoryRequest.FoundLog(
+                        id, image.topic(id.topicId()).orElseThrow().name(), 0, 0, Map.of()))
+                .filter(log -> stored.has(log.topic() + "-" + log.id().partition()))
+                .toList();
     }
 
     private void propose(HistoryRequest request) throws Refused {

@@ -4,6 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.metadata.controller.LogEnd;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 ///     all have to be known
 /// @param replicas of the partitions asked for, and of some others that are out of service there, or whose appends are
 ///     slow
+/// @param advice for some of the failed directories
 public record BrokerReport(
         BrokerId broker,
         Map<TopicPartition, LogEnd> logs,
@@ -30,8 +32,10 @@ public record BrokerReport(
         Map<String, Instant> directoriesSince,
         Map<TopicPartition, ReplicaReport> replicas,
         Vitals vitals,
-        ClientTroubles clients) {
+        ClientTroubles clients,
+        List<DirectoryAdvice> advice) {
     public BrokerReport {
+        advice = List.copyOf(advice);
         logs = Map.copyOf(logs);
         fullDirectories = List.copyOf(fullDirectories);
         failedDirectories = List.copyOf(failedDirectories);

@@ -7,6 +7,7 @@ import io.weirlog.internal.v1.ClientTroubles;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.partition.DiskReserve;
@@ -61,7 +62,9 @@ public final class BrokerReporter {
             full.add(directory.toString());
             time.ifPresent(at -> since.put(directory.toString(), at));
         });
-        var failed = new ArrayList<>(partitions.disks().uncertainDirectories());
+        var advice = new ArrayList<>(partitions.disks().uncertainDirectories());
+        var failed = new ArrayList<>(advice.stream().map(DirectoryAdvice::text).toList());
+        partitions.disks().configured().forEach(directory -> directory.advice().ifPresent(advice::add));
         var failedAt = partitions.disks().directoriesFailedAtMillis();
         partitions
                 .disks()
@@ -83,7 +86,8 @@ public final class BrokerReporter {
                 since,
                 replicas.of(asked),
                 vitals.now(),
-                clients.get());
+                clients.get(),
+                advice);
     }
 
     static Optional<PartitionLog> log(PartitionView view) {

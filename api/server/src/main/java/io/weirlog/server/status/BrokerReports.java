@@ -9,6 +9,7 @@ import io.weirlog.internal.v1.LogOutline;
 import io.weirlog.internal.v1.LogRef;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LogEnd;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
@@ -124,6 +125,11 @@ public final class BrokerReports {
                 .setLoadingMillis(report.loadingSince().toMillis())
                 .setClients(report.clients())
                 .setVitals(report.vitals().message());
+        report.advice()
+                .forEach(one -> response.addRemediesBuilder()
+                        .setDirectory(one.directory())
+                        .setCause(one.cause())
+                        .setRemedy(one.remedy()));
         report.directoriesSince()
                 .forEach((text, since) -> response.putDirectoriesSinceMillis(text, since.toEpochMilli()));
         report.replicas().forEach((id, replica) -> response.addReplicas(ReplicaReports.message(ref(id), replica)));
@@ -170,6 +176,9 @@ public final class BrokerReports {
                 since,
                 replicas,
                 Vitals.of(response.getVitals()),
-                response.getClients());
+                response.getClients(),
+                response.getRemediesList().stream()
+                        .map(one -> new DirectoryAdvice(one.getDirectory(), one.getCause(), one.getRemedy()))
+                        .toList());
     }
 }

@@ -92,7 +92,8 @@ class RootCausesTest {
     })
     void aFailedDiskExplainsOnlyItsOwnReplicas(String message, boolean explained) {
         var snapshot = scene.snapshot();
-        var disk = new ClusterFinding.DirectoryFailed(TWO, "/disk1: Input/output error", Optional.empty());
+        var disk = new ClusterFinding.DirectoryFailed(
+                TWO, "/disk1: Input/output error", Optional.empty(), Optional.empty());
         var replica = new PartitionFinding.OutOfSync(
                 snapshot.name(ORDERS).orElseThrow(),
                 TWO,

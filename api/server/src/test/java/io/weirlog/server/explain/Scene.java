@@ -160,7 +160,8 @@ final class Scene {
                 since,
                 Map.of(ORDERS, replica),
                 vitals,
-                ClientTroubles.getDefaultInstance()));
+                ClientTroubles.getDefaultInstance(),
+                List.of()));
         return this;
     }
 

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,11 +64,15 @@ class BrokerSnapshotTest {
     }
 
     private ReplicaManager open() throws Exception {
+        return open(folder);
+    }
+
+    static ReplicaManager open(Path... folders) throws Exception {
         return new ReplicaManager(
                 SELF,
                 new FileStorage(),
                 new ReplicaManagerConfig(
-                        List.of(DataDirectory.of(folder)),
+                        Stream.of(folders).map(DataDirectory::of).toList(),
                         AbsentDirectories.NONE,
                         1,
                         1024,
@@ -153,7 +158,8 @@ class BrokerSnapshotTest {
         var recovery = new Recovery(open, Recovery.NONE.cause(), List.of(), List.of(), Recovery.Adopted.NONE);
         return MetadataImage.of(image.state()
                 .evolve(new MetadataEvent.FeatureLevelFinalized(4))
-                .evolve(new MetadataEvent.HistoryChanged(History.NONE.with(recovery))));
+                .evolve(new MetadataEvent.HistoryChanged(
+                        History.NONE.with(new History.Era(1, 0), 0).with(recovery))));
     }
 
     @Test
@@ -175,7 +181,8 @@ class BrokerSnapshotTest {
     void aDeletedTopicStaysAsAStrayUntilTheRecoveryEnds() throws Exception {
         try (var partitions = open()) {
             var broker = new BrokerMetadataPublisher(SELF, partitions, new TopicSettings(Duration.ofDays(1)));
-            broker.onSnapshot(image(ledBy(SELF, MOVED, 0)));
+            broker.onSnapshot(inRecovery(image(ledBy(SELF, MOVED, 0)), false));
+            partitions.disks().marks().store(folder);
             broker.onSnapshot(inRecovery(MetadataImage.of(afterDeletion()), true));
             await(() -> strays() == 1);
 

@@ -2,6 +2,7 @@ package io.weirlog.server.node.directory;
 
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.peer.NodeIdentity;
 import java.io.IOException;
@@ -25,15 +26,22 @@ public final class BrokerDirectories implements AutoCloseable {
     private final List<BrokerDirectory> opened = new ArrayList<>();
     private final List<DataDirectory> directories = new ArrayList<>();
     private AbsentDirectories absent = AbsentDirectories.NONE;
+    private final List<Path> roots;
+    /// Present if the node has lost its list of directories. Only [#recall] writes it again, so a start that fails
+    /// earlier hides nothing.
+    private Optional<KnownDirectories> lost = Optional.empty();
 
-    private BrokerDirectories() {}
+    private BrokerDirectories(List<Path> roots) {
+        this.roots = roots;
+    }
 
     /// @param home the node's own folder
     public static BrokerDirectories open(List<Path> roots, Path home, NodeIdentity owner) throws NodeStartException {
-        var folders = new BrokerDirectories();
+        var folders = new BrokerDirectories(roots);
         try {
             refuseForgotten(roots, home);
             var known = KnownDirectories.read(home);
+            boolean isLost = known.isEmpty() && roots.stream().anyMatch(BrokerDirectory::isIdentified);
             for (var root : roots) {
                 folders.add(root, owner, known);
             }
@@ -41,7 +49,11 @@ public final class BrokerDirectories implements AutoCloseable {
             if (folders.opened.isEmpty()) {
                 throw new NodeStartException("none of the data directories can be used: " + folders.problems());
             }
-            folders.absent = known.note(folders.opened, roots);
+            if (isLost) {
+                folders.lost = Optional.of(known);
+            } else {
+                folders.absent = known.note(folders.opened, roots);
+            }
             return folders;
         } catch (IOException e) {
             folders.close();
@@ -78,8 +90,12 @@ public final class BrokerDirectories implements AutoCloseable {
         try {
             var missing = known.missing(root);
             if (missing.isPresent()) {
-                LOG.error("the data directory {} stays offline: {}", root, missing.get());
-                directories.add(new DataDirectory(partitions, missing));
+                LOG.error(
+                        "the data directory {} stays offline: {}",
+                        root,
+                        missing.get().problem());
+                directories.add(new DataDirectory(
+                        partitions, missing.map(DirectoryAdvice::problem), Optional.empty(), missing));
                 return;
             }
             opened.add(BrokerDirectory.open(root, owner));
@@ -112,6 +128,17 @@ public final class BrokerDirectories implements AutoCloseable {
     /// As the partitions see them, those that cannot be used included.
     public List<DataDirectory> directories() {
         return List.copyOf(directories);
+    }
+
+    /// Replaces a lost list of directories by those of the broker's registration.
+    ///
+    /// @return the absent directories, as they are known now
+    public AbsentDirectories recall(List<UUID> registered) {
+        lost.ifPresent(known -> {
+            known.recall(registered);
+            absent = known.note(opened, roots);
+        });
+        return absent;
     }
 
     public AbsentDirectories absent() {

@@ -1,7 +1,7 @@
 package io.weirlog.server.node.directory;
 
 import io.weirlog.replication.directory.AbsentDirectories;
-import io.weirlog.replication.directory.UncertainLogs;
+import io.weirlog.replication.directory.DirectoryAdvice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// The data directories of earlier starts, with their mount points. They tell an unmounted disk from a new directory:
 /// an unmounted disk leaves an empty directory on another disk. An absent directory stays in the file until no replica
 /// waits for it or an operator gives it up. Of several lines with one path the last is current, as older versions read
-/// them too.
+/// them too. If the file is lost, the metadata supply the ids, and an id stands in for the unknown path.
 ///
 /// ```
 /// data-directories   in the node's directory; one line each with id, mount point and path, separated by tabs
@@ -61,29 +61,42 @@ public final class KnownDirectories {
         return result;
     }
 
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /// Adds directories of which only the ids are known.
+    void recall(Collection<UUID> ids) {
+        ids.stream()
+                .filter(id -> entries.stream().noneMatch(known -> known.id().equals(id)))
+                .forEach(id -> entries.add(new Known(id, Path.of(""), Path.of(id.toString()))));
+    }
+
     /// Why a folder must not be used, or made: its disk is not there.
-    Optional<String> missing(Path root) throws IOException {
+    Optional<DirectoryAdvice> missing(Path root) throws IOException {
         var known = at(root);
         if (known.isEmpty()
                 || BrokerDirectory.isIdentified(root)
                 || mountPoint(root).equals(known.getLast().mountPoint())) {
             return Optional.empty();
         }
-        return Optional.of(
-                "its disk is not mounted: it was below " + known.getLast().mountPoint()
-                        + " and had the directory.id " + known.getLast().id() + UncertainLogs.REMEDY
-                        + "Mount it, or begin with an empty directory by `" + giveUpCommand(root)
-                        + "`. Then restart the broker.");
+        return Optional.of(new DirectoryAdvice(
+                BrokerDirectory.partitionsIn(root).toString(),
+                "its disk is not mounted: it was below " + known.getLast().mountPoint() + " and had the directory.id "
+                        + known.getLast().id(),
+                "Mount it, or begin with an empty directory by `" + giveUpCommand(absolute(root))
+                        + "`. Then restart the broker."));
     }
 
     private List<Known> at(Path root) {
         return entries.stream()
-                .filter(known -> known.root().equals(absolute(root)))
+                .filter(known ->
+                        known.root().equals(absolute(root)) || known.root().equals(root))
                 .toList();
     }
 
     private String giveUpCommand(Path root) {
-        return "weirlog disk give-up " + home() + " " + absolute(root);
+        return "weirlog disk give-up " + home() + " " + root;
     }
 
     private Path home() {

@@ -58,7 +58,8 @@ class ClusterHealthTest {
                 Map.of(),
                 Map.of(),
                 Vitals.UNKNOWN,
-                ClientTroubles.getDefaultInstance());
+                ClientTroubles.getDefaultInstance(),
+                List.of());
         var starting = new BrokerReport(
                 TWO,
                 Map.of(),
@@ -69,7 +70,8 @@ class ClusterHealthTest {
                 Map.of(),
                 Map.of(),
                 Vitals.UNKNOWN,
-                ClientTroubles.getDefaultInstance());
+                ClientTroubles.getDefaultInstance(),
+                List.of());
         var answers = new BrokerReports.Answers(List.of(troubled, starting), List.of(new BrokerId(3)));
         assertEquals(
                 List.of(
@@ -199,7 +201,8 @@ class ClusterHealthTest {
                 Map.of(),
                 Map.of(),
                 Vitals.UNKNOWN,
-                ClientTroubles.getDefaultInstance());
+                ClientTroubles.getDefaultInstance(),
+                List.of());
     }
 
     private List<String> messages(BrokerReports.Answers answers) {

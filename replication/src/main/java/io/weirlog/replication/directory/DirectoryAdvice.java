@@ -1,0 +1,17 @@
+package io.weirlog.replication.directory;
+
+/// A data directory keeps replicas offline although no disk has failed, and the broker knows the remedy.
+///
+/// @param cause a clause without a full stop
+/// @param remedy whole sentences
+public record DirectoryAdvice(String directory, String cause, String remedy) {
+    /// The cause and the remedy, for logs and lists.
+    public String problem() {
+        return cause + ". What to do: " + remedy;
+    }
+
+    /// The directory's line among a broker's failed ones.
+    public String text() {
+        return directory + ": " + problem();
+    }
+}
