@@ -16,6 +16,16 @@ groups:
           explain: weirlog explain cluster
           runbook: docs/metrics.md#weirlogpartitionsoffline
 
+      - alert: WeirlogRecoveryOpen
+        expr: max by (cluster) (weirlog_cluster_recovery_open) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The metadata went back, and a recovery is open
+          description: Revoked tokens may be valid again, and disks fill until an operator ends the recovery.
+          explain: weirlog explain cluster
+          runbook: docs/metrics.md#weirlogrecoveryopen
+
       - alert: WeirlogPartitionsUnderMinIsr
         expr: sum by (cluster) (weirlog_partitions_under_min_isr) > 0
         for: 1m

@@ -108,6 +108,24 @@ zabbix_export:
               priority: HIGH
               description: 'Nobody can write to them or read from them. To see the cause: weirlog explain cluster. What to do: docs/metrics.md#weirlogpartitionsoffline'
               tags: [{tag: alert, value: WeirlogPartitionsOffline}]
+        - uuid: 324a31a2b2d04c6bb727f9bfc55989b0
+          name: 'Open recovery'
+          key: weirlog.cluster.recovery.open
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_cluster_recovery_open', value, '']
+          tags: [{tag: component, value: cluster}]
+          triggers:
+            - uuid: b1ac1b74239c42b6859a21b7f0a49be7
+              name: 'Weirlog: a recovery is open'
+              expression: 'min(/Weirlog by HTTP/weirlog.cluster.recovery.open,1m)>0 and last(/Weirlog by HTTP/weirlog.metadata.active.controller)=1'
+              priority: HIGH
+              description: 'The metadata went back to an older state. To see the cause: weirlog explain cluster. What to do: docs/metrics.md#weirlogrecoveryopen'
+              tags: [{tag: alert, value: WeirlogRecoveryOpen}]
         - uuid: cd8adb1cb8654d439af5134d92b64b1d
           name: 'Partitions with a replica out of sync'
           key: weirlog.cluster.partitions.under.replicated

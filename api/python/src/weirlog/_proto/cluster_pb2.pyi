@@ -13,6 +13,7 @@ CORDON_ACTION_REPLACE: CordonAction
 CORDON_ACTION_UNCORDON: CordonAction
 CORDON_ACTION_UNSPECIFIED: CordonAction
 DESCRIPTOR: _descriptor.FileDescriptor
+HEALTH_PROBLEM_KIND_CUT_RECORDS: HealthProblemKind
 HEALTH_PROBLEM_KIND_DAMAGED_REPLICAS: HealthProblemKind
 HEALTH_PROBLEM_KIND_FAILED_DIRECTORIES: HealthProblemKind
 HEALTH_PROBLEM_KIND_FENCED_BROKERS: HealthProblemKind
@@ -23,6 +24,7 @@ HEALTH_PROBLEM_KIND_LATE_DIRECTORIES: HealthProblemKind
 HEALTH_PROBLEM_KIND_LEADERLESS_PARTITIONS: HealthProblemKind
 HEALTH_PROBLEM_KIND_LOADING_GROUPS: HealthProblemKind
 HEALTH_PROBLEM_KIND_NO_ACTIVE_CONTROLLER: HealthProblemKind
+HEALTH_PROBLEM_KIND_RECOVERY_OPEN: HealthProblemKind
 HEALTH_PROBLEM_KIND_SILENT_BROKERS: HealthProblemKind
 HEALTH_PROBLEM_KIND_SILENT_CONTROLLERS: HealthProblemKind
 HEALTH_PROBLEM_KIND_UNDER_REPLICATED_PARTITIONS: HealthProblemKind
@@ -95,6 +97,24 @@ class Broker(_message.Message):
     replicas: int
     version: str
     def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., rack: _Optional[str] = ..., console_url: _Optional[str] = ..., fenced: bool = ..., draining: bool = ..., broker_epoch: _Optional[int] = ..., internal_address: _Optional[str] = ..., led_partitions: _Optional[int] = ..., replicas: _Optional[int] = ..., feature_level_min: _Optional[int] = ..., feature_level_max: _Optional[int] = ..., version: _Optional[str] = ..., cordoned: bool = ...) -> None: ...
+
+class BrokerArchiveStatus(_message.Message):
+    __slots__ = ["broker_id", "cache_bytes", "checkpoint_age", "checkpoint_overdue", "problem", "problem_time", "url"]
+    BROKER_ID_FIELD_NUMBER: _ClassVar[int]
+    CACHE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    CHECKPOINT_AGE_FIELD_NUMBER: _ClassVar[int]
+    CHECKPOINT_OVERDUE_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_TIME_FIELD_NUMBER: _ClassVar[int]
+    URL_FIELD_NUMBER: _ClassVar[int]
+    broker_id: int
+    cache_bytes: int
+    checkpoint_age: _duration_pb2.Duration
+    checkpoint_overdue: bool
+    problem: str
+    problem_time: _timestamp_pb2.Timestamp
+    url: str
+    def __init__(self, broker_id: _Optional[int] = ..., url: _Optional[str] = ..., problem: _Optional[str] = ..., problem_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., checkpoint_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_overdue: bool = ..., cache_bytes: _Optional[int] = ...) -> None: ...
 
 class BrokerScrub(_message.Message):
     __slots__ = ["broker_id", "damage", "damage_total", "read_bytes", "replicas_left", "unread_partitions"]
@@ -217,6 +237,24 @@ class DataDirectory(_message.Message):
     total_bytes: int
     usable_bytes: int
     def __init__(self, broker_id: _Optional[int] = ..., path: _Optional[str] = ..., total_bytes: _Optional[int] = ..., usable_bytes: _Optional[int] = ..., hours_to_full: _Optional[float] = ..., full: bool = ..., failure: _Optional[str] = ..., scrub_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., directory_id: _Optional[str] = ..., cordoned: bool = ..., evacuating: bool = ..., replicas: _Optional[int] = ..., replica_bytes: _Optional[int] = ..., moves: _Optional[_Iterable[_Union[DirectoryMove, _Mapping]]] = ...) -> None: ...
+
+class DescribeArchiveRequest(_message.Message):
+    __slots__ = ["topic"]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    topic: str
+    def __init__(self, topic: _Optional[str] = ...) -> None: ...
+
+class DescribeArchiveResponse(_message.Message):
+    __slots__ = ["brokers", "folder", "omitted_topics", "topics"]
+    BROKERS_FIELD_NUMBER: _ClassVar[int]
+    FOLDER_FIELD_NUMBER: _ClassVar[int]
+    OMITTED_TOPICS_FIELD_NUMBER: _ClassVar[int]
+    TOPICS_FIELD_NUMBER: _ClassVar[int]
+    brokers: _containers.RepeatedCompositeFieldContainer[BrokerArchiveStatus]
+    folder: str
+    omitted_topics: int
+    topics: _containers.RepeatedCompositeFieldContainer[TopicArchiveStatus]
+    def __init__(self, folder: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[BrokerArchiveStatus, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicArchiveStatus, _Mapping]]] = ..., omitted_topics: _Optional[int] = ...) -> None: ...
 
 class DescribeClusterRequest(_message.Message):
     __slots__ = ["topics", "with_versions"]
@@ -396,6 +434,18 @@ class NamedPartition(_message.Message):
     topic: str
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ...) -> None: ...
 
+class PartitionArchiveStatus(_message.Message):
+    __slots__ = ["end_offset", "partition", "size_bytes", "start_offset"]
+    END_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_FIELD_NUMBER: _ClassVar[int]
+    SIZE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    START_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    end_offset: int
+    partition: int
+    size_bytes: int
+    start_offset: int
+    def __init__(self, partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., end_offset: _Optional[int] = ..., size_bytes: _Optional[int] = ...) -> None: ...
+
 class PartitionLeader(_message.Message):
     __slots__ = ["leader", "partition"]
     LEADER_FIELD_NUMBER: _ClassVar[int]
@@ -439,6 +489,30 @@ class ScrubTopicResponse(_message.Message):
     request_id: bytes
     silent_brokers: _containers.RepeatedScalarFieldContainer[int]
     def __init__(self, request_id: _Optional[bytes] = ..., done: bool = ..., brokers: _Optional[_Iterable[_Union[BrokerScrub, _Mapping]]] = ..., silent_brokers: _Optional[_Iterable[int]] = ...) -> None: ...
+
+class TopicArchiveStatus(_message.Message):
+    __slots__ = ["lag", "lag_bytes", "lag_records", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "topic"]
+    LAG_BYTES_FIELD_NUMBER: _ClassVar[int]
+    LAG_FIELD_NUMBER: _ClassVar[int]
+    LAG_RECORDS_FIELD_NUMBER: _ClassVar[int]
+    OVERDUE_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    REPORTED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    SIZE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    lag: _duration_pb2.Duration
+    lag_bytes: int
+    lag_records: int
+    overdue_partitions: int
+    partition_count: int
+    partitions: _containers.RepeatedCompositeFieldContainer[PartitionArchiveStatus]
+    problem: str
+    reported_partitions: int
+    size_bytes: int
+    topic: str
+    def __init__(self, topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., reported_partitions: _Optional[int] = ..., lag_records: _Optional[int] = ..., lag_bytes: _Optional[int] = ..., lag: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., overdue_partitions: _Optional[int] = ..., problem: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[PartitionArchiveStatus, _Mapping]]] = ...) -> None: ...
 
 class TopicLeaders(_message.Message):
     __slots__ = ["partitions", "topic", "topic_id"]

@@ -110,6 +110,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogPartitionsOffline",alertstate="firing"})'
         eval_time: 4m
         exp_samples: [{labels: '{}', value: 1}]
+  # A recovery opens.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_cluster_recovery_open{instance="i1",node="1"}', values: '0 0 1x10'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogRecoveryOpen",alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogRecoveryOpen",alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: [{labels: '{}', value: 1}]
   # A partition falls below min.insync.replicas.
   - interval: 1m
     input_series:

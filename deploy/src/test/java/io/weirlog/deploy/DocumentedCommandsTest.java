@@ -61,7 +61,7 @@ class DocumentedCommandsTest {
             new Elsewhere("^kafka-[a-z-]+\\.sh ", "needs Kafka's tools: ShareConsumerTest runs them"),
             new Elsewhere(" rebalance --remove ", "needs several nodes: ScalingTest has them"),
             new Elsewhere(
-                    " archive (list|restore|adopt)| log export | --keep-partitions < (invoices|cut)\\.",
+                    " archive (list|restore|adopt)| log export | recovery choose | --keep-partitions < (invoices|cut|stray)\\.",
                     "needs a loss: the drills of api/cli run them"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(

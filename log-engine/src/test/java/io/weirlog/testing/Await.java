@@ -29,10 +29,15 @@ public final class Await {
 
     /// @param what asked for when it has not come about
     public static <E extends Exception> void await(Supplier<String> what, Condition<E> condition) throws E {
-        long deadlineNanos = System.nanoTime() + MAX.toNanos();
+        await(what, MAX, condition);
+    }
+
+    public static <E extends Exception> void await(Supplier<String> what, Duration max, Condition<E> condition)
+            throws E {
+        long deadlineNanos = System.nanoTime() + max.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new AssertionError("not within " + MAX.toSeconds() + " s: " + what.get());
+                throw new AssertionError("not within " + max.toSeconds() + " s: " + what.get());
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new AssertionError("interrupted while waiting: " + what.get());

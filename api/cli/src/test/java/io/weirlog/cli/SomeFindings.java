@@ -24,6 +24,7 @@ import io.weirlog.server.explain.PartitionFinding.ReplicaTrouble;
 import io.weirlog.server.explain.PartitionName;
 import io.weirlog.server.explain.QueueFinding;
 import io.weirlog.server.explain.QuotaFinding;
+import io.weirlog.server.explain.RecoveryFinding;
 import io.weirlog.server.explain.SetupFinding;
 import io.weirlog.server.explain.ThrottleFinding;
 import io.weirlog.server.explain.TransactionFinding;
@@ -54,6 +55,8 @@ final class SomeFindings {
                         cluster(topic, partition),
                         Stream.of(Obstacle.values())
                                 .<Finding>map(why -> new HealFinding(BROKER, why, List.of(partition))),
+                        Stream.of(PartitionFinding.Stopped.Reason.values())
+                                .<Finding>map(why -> new PartitionFinding.Stopped(partition, Optional.empty(), why)),
                         partitions(partition, name),
                         quotas(topic, name),
                         groups(partition, name),
@@ -67,6 +70,7 @@ final class SomeFindings {
         var room = new Vitals.Room("/data", 1, 100, 2, Map.of(topic, 9L), 0);
         return Stream.of(
                 new ClusterFinding.NoActiveController(),
+                new RecoveryFinding(Optional.empty(), List.of(BROKER), 1),
                 new ClusterFinding.SilentControllers(List.of(1), 3),
                 new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5),
                 new ClusterFinding.Silent(BROKER),

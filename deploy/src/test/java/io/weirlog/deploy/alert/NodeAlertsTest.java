@@ -12,6 +12,7 @@ import io.weirlog.client.StartAt;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
+import io.weirlog.metadata.inspect.SoleVoter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +80,13 @@ class NodeAlertsTest implements Watched {
             cluster.kill(NODE);
             cluster.heal();
         }
+    }
+
+    @Fires("WeirlogRecoveryOpen")
+    void itIsForcedToBeTheOnlyController() throws Exception {
+        cluster.stop(NODE);
+        SoleVoter.make(cluster.servers().dataDir(NODE), false);
+        cluster.heal();
     }
 
     @Fires("WeirlogOpenFilesNearLimit")

@@ -5,6 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.BrokerLists;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
@@ -40,9 +41,7 @@ public record RecoveryStatus(
             var review = partition.review();
             if (review.stage() == PartitionReview.Stage.CONFLICT) {
                 conflicts.add(id);
-            } else if (review.isStopped()
-                    && LogReview.isDue(image, partition)
-                    && review.holders().stream().noneMatch(holder -> LogChoice.isLive(image, holder))) {
+            } else if (isLost(image, partition)) {
                 lost.add(id);
             } else {
                 comparing.add(id);
@@ -57,6 +56,14 @@ public record RecoveryStatus(
         var expiring = image.topics().stream()
                 .filter(topic -> recovery.open() && !deletingConfigs(topic).isEmpty());
         return new RecoveryStatus(recovery, List.copyOf(waitingFor), comparing, conflicts, lost, expiring.toList());
+    }
+
+    /// Whether the partition is stopped, waits for no broker, and has no log on a broker in service.
+    public static boolean isLost(MetadataImage image, PartitionImage partition) {
+        var review = partition.review();
+        return review.isStopped()
+                && LogReview.isDue(image, partition)
+                && review.holders().stream().noneMatch(holder -> LogChoice.isLive(image, holder));
     }
 
     /// The effective configs by which the topic deletes records.

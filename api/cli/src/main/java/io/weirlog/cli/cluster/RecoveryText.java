@@ -128,7 +128,7 @@ record RecoveryText(RecoveryDescription recovery) {
                 "Ending the recovery deletes",
                 topics.collect(Collectors.joining("\n")),
                 more(recovery.expiringCount()),
-                "expired offsets of groups, the logs of deleted topics, and archive objects that no topic lists");
+                "expired offsets of groups, expired archive objects, and the logs of deleted topics");
     }
 
     private List<Stopped> stopped(Reason reason) {

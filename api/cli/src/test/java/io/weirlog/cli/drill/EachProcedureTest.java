@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /// Each section of the recovery pages has a [Drill] that runs its commands, or a reason why it has none.
 class EachProcedureTest {
-    private static final List<String> PAGES = List.of("backups.md", "controllers.md", "disks.md", "operations.md");
+    private static final List<String> PAGES =
+            List.of("backups.md", "controllers.md", "disks.md", "operations.md", "recovery.md");
 
     private static final Set<String> NO_RECOVERY = Set.of(
             "controllers.md#how-a-quorum-begins",
@@ -41,8 +42,7 @@ class EachProcedureTest {
             "disks.md#a-disk-fills-up", // DiskFullTest
             "operations.md#without-controllers"); // ControllersAwayTest
 
-    private static final Set<String> WITHOUT_DRILL =
-            Set.of("backups.md#copies-of-nodes", "controllers.md#when-most-controllers-are-lost-for-good");
+    private static final Set<String> WITHOUT_DRILL = Set.of("controllers.md#when-most-controllers-are-lost-for-good");
 
     @Test
     void hasADrill() throws Exception {

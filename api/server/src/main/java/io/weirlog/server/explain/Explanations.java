@@ -42,6 +42,7 @@ public final class Explanations {
                 .stream()
                 .filter(one -> !isToldByBroker(one))
                 .toList();
+        RecoveryFinding.of(snapshot.image()).ifPresent(findings::add);
         partitions.stream().filter(PartitionCauses::isUnserved).forEach(findings::add);
         findings.addAll(ClusterCauses.of(snapshot, now));
         findings.addAll(QuotaCauses.of(snapshot));
@@ -92,7 +93,7 @@ public final class Explanations {
 
     private static int rank(PartitionFinding finding) {
         return switch (finding) {
-            case PartitionFinding.NoLeader _ -> 0;
+            case PartitionFinding.NoLeader _, PartitionFinding.Stopped _ -> 0;
             case PartitionFinding.TooFewInSync _ -> 1;
             case PartitionFinding.AppendsRefused _, PartitionFinding.Damaged _ -> 2;
             case PartitionFinding.ReadersHeldBack _ -> 3;

@@ -12,6 +12,7 @@ public sealed interface Finding
                 PartitionFinding,
                 QueueFinding,
                 QuotaFinding,
+                RecoveryFinding,
                 SetupFinding,
                 ThrottleFinding,
                 TransactionFinding {

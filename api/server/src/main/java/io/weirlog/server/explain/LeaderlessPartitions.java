@@ -4,8 +4,10 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LogEnd;
+import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.ReplicaReport;
@@ -67,11 +69,32 @@ public final class LeaderlessPartitions {
                 .isPresent();
     }
 
-    /// Why the partition has no leader; empty if it has one.
+    /// Why a recovery keeps the partition without a leader; empty if none does.
+    public static Optional<PartitionFinding.Stopped> stopped(Snapshot snapshot, TopicPartition id) {
+        return snapshot.image()
+                .partition(id)
+                .filter(partition ->
+                        partition.leader().isEmpty() && partition.review().isPending())
+                .flatMap(partition -> snapshot.name(id)
+                        .map(name -> new PartitionFinding.Stopped(
+                                name, snapshot.times().leaderless(id), reason(snapshot.image(), partition))));
+    }
+
+    private static PartitionFinding.Stopped.Reason reason(MetadataImage image, PartitionImage partition) {
+        if (partition.review().stage() == PartitionReview.Stage.CONFLICT) {
+            return PartitionFinding.Stopped.Reason.CONFLICT;
+        }
+        return RecoveryStatus.isLost(image, partition)
+                ? PartitionFinding.Stopped.Reason.NO_LOG
+                : PartitionFinding.Stopped.Reason.WAITING;
+    }
+
+    /// Why the partition has no leader; empty if it has one, or is [#stopped].
     public static Optional<PartitionFinding.NoLeader> finding(Snapshot snapshot, TopicPartition id) {
         return snapshot.image()
                 .partition(id)
-                .filter(partition -> partition.leader().isEmpty())
+                .filter(partition ->
+                        partition.leader().isEmpty() && !partition.review().isPending())
                 .flatMap(partition -> snapshot.name(id).map(name -> {
                     var logs = snapshot.answers().logs(id, partition.replicas());
                     return new PartitionFinding.NoLeader(

@@ -74,6 +74,7 @@ public final class PartitionCauses {
         if (topic.isEmpty() || partition.isEmpty()) {
             return findings;
         }
+        LeaderlessPartitions.stopped(snapshot, id).ifPresent(findings::add);
         LeaderlessPartitions.finding(snapshot, id).ifPresent(findings::add);
         tooFewInSync(snapshot, id, topic.get(), partition.get()).ifPresent(findings::add);
         damaged(snapshot, id, partition.get().replicas().stream()).forEach(findings::add);
@@ -131,12 +132,12 @@ public final class PartitionCauses {
         if (serves && partition.inSyncReplicas().contains(replica)) {
             return Optional.empty();
         }
+        var trouble = trouble(snapshot, id, partition, replica, outage);
+        if (partition.review().isStopped() && trouble instanceof ReplicaTrouble.Unknown) {
+            return Optional.empty(); // A recovery empties the in-sync set, so the replica has no fault of its own.
+        }
         return Optional.of(new PartitionFinding.OutOfSync(
-                name(topic, partition),
-                replica,
-                leads,
-                snapshot.times().outOfSync(id, replica),
-                trouble(snapshot, id, partition, replica, outage)));
+                name(topic, partition), replica, leads, snapshot.times().outOfSync(id, replica), trouble));
     }
 
     private static ReplicaTrouble trouble(
@@ -202,6 +203,7 @@ public final class PartitionCauses {
     /// Whether nobody can write to the partition.
     static boolean isUnserved(PartitionFinding finding) {
         return finding instanceof PartitionFinding.NoLeader
+                || finding instanceof PartitionFinding.Stopped
                 || (finding instanceof PartitionFinding.OutOfSync replica && replica.leads());
     }
 

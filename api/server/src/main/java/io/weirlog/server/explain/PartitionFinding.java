@@ -27,6 +27,15 @@ public sealed interface PartitionFinding extends Finding {
             Optional<BrokerId> elected)
             implements PartitionFinding {}
 
+    /// A recovery keeps the partition without a leader.
+    record Stopped(PartitionName partition, Optional<Since> since, Reason reason) implements PartitionFinding {
+        public enum Reason {
+            WAITING,
+            CONFLICT,
+            NO_LOG
+        }
+    }
+
     /// Records are not acknowledged to those who wait for all.
     record TooFewInSync(PartitionName partition, Optional<Since> since, int inSync, int needed)
             implements PartitionFinding {}

@@ -45,6 +45,7 @@ public final class PartitionWords {
     static FindingText of(PartitionFinding finding) {
         return switch (finding) {
             case PartitionFinding.NoLeader one -> noLeader(one);
+            case PartitionFinding.Stopped one -> RecoveryWords.of(one);
             case PartitionFinding.TooFewInSync(var partition, var _, var inSync, var needed) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_TOO_FEW_IN_SYNC,
@@ -78,21 +79,30 @@ public final class PartitionWords {
     private static FindingText noLeader(PartitionFinding.NoLeader one) {
         var name = one.partition();
         var logs = logs(one);
-        var text = new FindingText(
-                FindingKind.FINDING_KIND_NO_LEADER,
-                "Partition " + name + " is offline: it has no leader, so it cannot be written or read.",
+        var text = offline(
+                name,
                 reason(one) + (logs.isEmpty() ? "" : " Available replicas: " + String.join("; ", logs) + "."),
                 advice(List.of(one)) + ".",
-                List.of(Commands.weirlog("topic describe", name.topic())),
-                about(name));
+                Commands.weirlog("topic describe", name.topic()));
         return one.elected().isEmpty()
                 ? text
                 : text.withDestructive(
-                        Commands.line(
-                                "topic elect-leaders",
-                                List.of(name.topic()),
-                                "--partition " + name.partition() + " --unclean"),
-                        "This loses the acknowledged records that the elected replica lacks.");
+                        uncleanElection(name), "This loses the acknowledged records that the elected replica lacks.");
+    }
+
+    static FindingText offline(PartitionName name, String cause, String remedy, String command) {
+        return new FindingText(
+                FindingKind.FINDING_KIND_NO_LEADER,
+                "Partition " + name + " is offline: it has no leader, so it cannot be written or read.",
+                cause,
+                remedy,
+                List.of(command),
+                about(name));
+    }
+
+    static String uncleanElection(PartitionName name) {
+        return Commands.line(
+                "topic elect-leaders", List.of(name.topic()), "--partition " + name.partition() + " --unclean");
     }
 
     /// Why a partition has no leader.

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Traces findings to the broker or disk that causes them. A finding with several causes gets the first.
+/// Traces findings to the broker, disk or recovery that causes them. A finding with several causes gets the first.
 final class RootCauses {
     private final MetadataImage image;
     private final Map<BrokerId, Finding> away = new HashMap<>();
@@ -22,6 +22,7 @@ final class RootCauses {
     private final List<ClusterFinding.DirectoryFull> full = new ArrayList<>();
     private final Map<Replica, ReplicaTrouble> troubles = new HashMap<>();
     private final Map<PartitionName, PartitionFinding.NoLeader> leaderless = new HashMap<>();
+    private Optional<Finding> recovery = Optional.empty();
 
     private record Replica(PartitionName partition, BrokerId broker) {}
 
@@ -38,6 +39,7 @@ final class RootCauses {
                 case PartitionFinding.OutOfSync one ->
                     troubles.put(new Replica(one.partition(), one.replica()), one.trouble());
                 case PartitionFinding.NoLeader one -> leaderless.put(one.partition(), one);
+                case RecoveryFinding one -> recovery = Optional.of(one);
                 default -> {}
             }
         }
@@ -47,6 +49,7 @@ final class RootCauses {
     Optional<Finding> of(Finding finding) {
         return switch (finding) {
             case PartitionFinding.NoLeader one -> ofAny(one.partition(), one.complete().stream());
+            case PartitionFinding.Stopped _ -> recovery;
             case PartitionFinding.TooFewInSync one -> ofAny(one.partition(), missingReplicas(one.partition()));
             // A sound replica cannot catch up without a leader.
             case PartitionFinding.OutOfSync one ->

@@ -11,11 +11,15 @@ public final class StrayNotices {
 
     /// One sentence for each data directory that has strays.
     public static List<String> of(Snapshot snapshot) {
+        var advice = snapshot.image().isRecovering()
+                ? "they may hold the last copy of records, so keep them during the recovery"
+                : "delete these directories unless you need them";
         return snapshot.answers().reports().stream()
                 .flatMap(report -> report.vitals().rooms().stream()
                         .filter(room -> room.strayBytes() > 0)
-                        .map(room -> "broker %s keeps %s in %s/*.stray*: delete these directories unless you need them"
-                                .formatted(report.broker(), Units.showSize(room.strayBytes()), room.directory())))
+                        .map(room -> "broker %s keeps %s in %s/*.stray*: %s"
+                                .formatted(
+                                        report.broker(), Units.showSize(room.strayBytes()), room.directory(), advice)))
                 .limit(NAMED_MAX)
                 .toList();
     }

@@ -20,6 +20,7 @@ public final class Words {
             case ArchiveFinding archive -> ArchiveWords.of(archive);
             case SetupFinding setup -> SetupWords.of(setup);
             case HealFinding heal -> HealWords.of(heal);
+            case RecoveryFinding recovery -> RecoveryWords.of(recovery);
             case QueueFinding queue -> QueueWords.of(queue);
             case GroupFinding group -> GroupWords.of(group);
             case TransactionFinding transaction -> TransactionWords.of(transaction);

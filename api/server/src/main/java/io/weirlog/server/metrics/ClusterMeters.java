@@ -50,6 +50,10 @@ public final class ClusterMeters implements AutoCloseable {
                 "weirlog.cluster.partitions.under.replicated",
                 "Partitions with a replica that is not in sync",
                 Counts::underReplicated);
+        gauge(
+                "weirlog.cluster.recovery.open",
+                "1 while a recovery of the metadata is open",
+                _ -> image.get().isRecovering() ? 1 : 0);
         rebalance("weirlog.rebalance.active", "1 while a rebalance is running or paused", _ -> 1);
         rebalance(
                 "weirlog.rebalance.left.moves",

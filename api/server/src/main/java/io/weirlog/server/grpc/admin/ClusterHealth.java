@@ -10,6 +10,8 @@ import io.weirlog.server.explain.DamageWords;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.PartitionCauses;
 import io.weirlog.server.explain.PartitionWords;
+import io.weirlog.server.explain.RecoveryFinding;
+import io.weirlog.server.explain.RecoveryWords;
 import io.weirlog.server.explain.Since;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.v1.HealthProblem;
@@ -20,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// What is wrong with a cluster, counted: what [ClusterCauses] and [PartitionCauses] find one by one.
 final class ClusterHealth {
@@ -49,6 +50,9 @@ final class ClusterHealth {
                     1,
                     "no active controller: the metadata cannot be changed");
         }
+        RecoveryFinding.of(snapshot.image())
+                .ifPresent(open -> health.add(
+                        HealthProblemKind.HEALTH_PROBLEM_KIND_RECOVERY_OPEN, 1, RecoveryWords.problem(open)));
         health.addLeaderless();
         CutRecords.problem(snapshot).ifPresent(health.problems::add);
         health.addReported();
@@ -57,20 +61,27 @@ final class ClusterHealth {
     }
 
     private void addLeaderless() {
-        var leaderless = LeaderlessPartitions.in(snapshot.image(), EXPLAINED_MAX).stream()
+        var ids = LeaderlessPartitions.in(snapshot.image(), EXPLAINED_MAX);
+        var leaderless = ids.stream()
                 .flatMap(id -> LeaderlessPartitions.finding(snapshot, id).stream())
                 .toList();
-        var explained = leaderless.stream()
-                .flatMap(one -> Stream.concat(
-                        Stream.of(one.partition() + ": " + PartitionWords.reason(one)),
-                        PartitionWords.logs(one).stream().map(line -> "  " + line)));
+        var details = new ArrayList<String>();
+        for (var one : leaderless) {
+            details.add(one.partition() + ": " + PartitionWords.reason(one));
+            PartitionWords.logs(one).forEach(line -> details.add("  " + line));
+        }
+        if (!leaderless.isEmpty()) {
+            details.add(PartitionWords.remedy(leaderless));
+        }
+        ids.forEach(id -> LeaderlessPartitions.stopped(snapshot, id)
+                .map(RecoveryWords::line)
+                .ifPresent(details::add));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_LEADERLESS_PARTITIONS,
                 "partition has no leader",
                 "partitions have no leader",
                 partitions(snapshot.image(), partition -> partition.leader().isEmpty()),
-                Stream.concat(explained, Stream.of(PartitionWords.remedy(leaderless)))
-                        .toList());
+                details);
     }
 
     private void addReported() {

@@ -1,0 +1,243 @@
+package io.weirlog.cli.drill;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.weirlog.client.Isolation;
+import io.weirlog.server.fixture.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The metadata go back, because nodes start from copies. Node 1 is the only controller.
+@Tag("long")
+class RecoveryDrillsTest extends DrillBase {
+    private static final String STATUS = "recovery status";
+    private static final String CONTINUE = "recovery continue";
+    private static final String CHOOSE = "recovery choose";
+    private static final String END = "recovery end";
+    private static final String FORCE = "metadata force-single";
+    private static final Map<String, String> SHORT_RETENTION = Map.of("retention.ms", "1", "segment.bytes", "4096");
+
+    /// The copy has a shorter retention, and does not know broker 4.
+    @Test
+    @Timeout(300)
+    @Drill(of = "backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = "recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    void theOnlyControllerIsRestored() throws Exception {
+        beginIdle(cluster(4, 1));
+        nodes.stop(4);
+        await(
+                "broker 4 is unregistered",
+                () -> operator.improvise("broker unregister 4").code() == 0);
+        moveAway(dataDir(4));
+        load.start();
+        topics.create(ORDERS, SHORT_RETENTION, 2);
+        var copy = copyOf(1);
+        keepOrders();
+        nodes.start(4);
+        topics.create("newer", Map.of(), 4);
+        topics.write("newer", 0, 3);
+        topics.write(ORDERS, 0, 6, 2_000);
+
+        restoreController(copy, 2, 3, 4);
+        nodes.start(2, 3, 4);
+
+        operator.awaitOutput(STATUS, "unlimited retention: newer");
+        var status = operator.awaitOutput(STATUS, "weirlog " + END);
+        assertContains(status, "records of orders, by retention.ms=1\n");
+        assertContains(status, "revoked tokens");
+        assertRefused(END, "nothing was changed");
+        assertRefused("cluster health", "a recovery is open");
+        awaitRoundOfRetention();
+        keepOrders();
+        assertContains(operator.run(END), "the recovery has ended");
+        assertContains(operator.run(END), "no recovery is open");
+        topics.assertContinues(ORDERS, 0, 6);
+        topics.assertContinues("newer", 0, 3);
+        assertRecovered();
+    }
+
+    /// The operator neither stops the brokers nor runs `force-single`.
+    @Test
+    @Drill(of = "recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    void aCopyOfTheControllerMeetsRunningBrokers() throws Exception {
+        begin(cluster(3, 1));
+        var copy = copyOf(1);
+        topics.create(ORDERS, Map.of(), 2, 3);
+        topics.write(ORDERS, 0, 3);
+        nodes.stop(1);
+        replace(dataDir(1), copy);
+
+        nodes.start(1);
+        for (int broker : List.of(2, 3)) {
+            assertContains(nodes.node(broker).node.failure().get().toString(), "metadata went back");
+            nodes.stop(broker);
+        }
+        topics.create("other", Map.of(), 1);
+        nodes.start(2, 3);
+
+        endRecovery();
+        for (int broker : List.of(1, 2, 3)) {
+            var listed = nodes.node(broker).client().admin().listTopics().toString();
+            List.of(ORDERS, "other").forEach(topic -> assertContains(listed, "name=" + topic));
+        }
+        topics.assertContinues(ORDERS, 0, 3);
+        assertRecovered();
+    }
+
+    @Test
+    @Drill(of = "backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = "recovery.md#start-all-brokers", runs = STATUS)
+    @Drill(
+            of = "recovery.md#continue-without-lost-brokers",
+            runs = {CONTINUE, "explain partition"})
+    @Drill(
+            of = "recovery.md#choose-a-log",
+            runs = {CHOOSE, "log export", "produce"})
+    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    void aSkippedBrokerReturnsWithOtherRecords() throws Exception {
+        beginIdle(cluster(3, 1));
+        assertContains(operator.run(STATUS), "no recovery is open");
+        assertContains(operator.run(CONTINUE), "no recovery waits");
+        topics.create(ORDERS, Map.of(), 1, 2);
+        topics.create("lone", Map.of(), 2);
+        topics.write("lone", 0, 3);
+        topics.write(ORDERS, 0, 3);
+        var copy = copyOf(1);
+        topics.write(ORDERS, 3, 6);
+        restoreController(copy, 2, 3);
+        nodes.start(3);
+        continueWithoutBroker2();
+        topics.write(ORDERS, 10, 11);
+
+        nodes.start(2);
+
+        chooseBroker1();
+        var stray = log(2, ORDERS).resolveSibling(operator.named("orders-0.stray"));
+        await("the other log is set aside", () -> Files.exists(stray));
+        endRecovery();
+        operator.run("log export", "DIR", stray);
+        var exported = folder.resolve("stray.jsonl");
+        Files.write(exported, Files.readAllLines(exported).stream().skip(3).toList());
+        operator.run("produce");
+        topics.assertHolds(ORDERS, Isolation.READ_COMMITTED, List.of("0", "1", "2", "10", "3", "4", "5"));
+        topics.assertContinues("lone", 0, 3);
+        load.start();
+        assertRecovered();
+    }
+
+    private void continueWithoutBroker2() throws IOException {
+        operator.awaitOutput(STATUS, "Start broker 2.");
+        assertAdvice("once all brokers have reported");
+        assertRefused(END + " --yes", CONTINUE);
+        assertRefused(CHOOSE + " orders-0 --broker 1", "no conflict");
+        assertContains(operator.run(CONTINUE), "continues without broker 2");
+        operator.awaitOutput(STATUS, "partitions without a log: lone-0\n");
+        assertContains(operator.attempt("explain partition", ORDERS, "lone").out(), "found no log");
+    }
+
+    private void chooseBroker1() throws IOException {
+        var example = Section.at("recovery.md#choose-a-log").text().split("```(text)?\n", -1)[1];
+        operator.awaitOutput(STATUS, example);
+        assertContains(
+                operator.improvise(STATUS + " -o json").out(),
+                "\"lost_history\":true,\"log_start_offset\":0,\"log_end_offset\":6");
+        assertAdvice("may contradict each other");
+        assertRefused(END + " --yes", CHOOSE + " orders-0");
+        assertRefused(CHOOSE + " orders --broker 1", "is not a partition");
+        assertRefused(CHOOSE + " orders-0 --broker 3", "has no replica");
+        assertContains(operator.run(CHOOSE), "resumes with the log of broker 1");
+        operator.awaitOutput(CHOOSE, "already leads");
+    }
+
+    /// The controller's copy is the oldest, and each later one has more records.
+    @Test
+    @Drill(
+            of = "backups.md#copies-of-nodes",
+            runs = {"log verify", "metadata export"})
+    @Drill(of = "backups.md#all-nodes", runs = STATUS)
+    @Drill(of = "backups.md#the-only-controller", runs = FORCE)
+    @Drill(of = "recovery.md#end-the-recovery", runs = END)
+    void allNodesAreRestoredFromCopiesOfDifferentTimes() throws Exception {
+        beginIdle(cluster(3, 1));
+        topics.create(ORDERS, Map.of(), 1, 2, 3);
+        topics.write(ORDERS, 0, 3);
+        var first = copyOf(1);
+        topics.create("newer", Map.of(), 2, 3);
+        topics.write("newer", 0, 3);
+        topics.write(ORDERS, 3, 6);
+        var second = copyOf(2);
+        topics.write(ORDERS, 6, 9);
+        var third = copyOf(3);
+        topics.write(ORDERS, 9, 12);
+        operator.run("log verify", "FOLDER/partitions", third.resolve("partitions"));
+        assertContains(operator.run("metadata export", "FOLDER", first), ORDERS);
+
+        restoreController(first, 2, 3);
+        replace(dataDir(2), second);
+        replace(dataDir(3), third);
+        nodes.start(2, 3);
+
+        endRecovery();
+        topics.assertContinues(ORDERS, 0, 9);
+        topics.assertContinues("newer", 0, 3);
+        load.start();
+        assertRecovered();
+    }
+
+    /// Leaves the brokers stopped.
+    private void restoreController(Path copy, Integer... brokers) throws IOException {
+        nodes.stop(1);
+        List.of(brokers).forEach(nodes::stop);
+        replace(dataDir(1), copy);
+        operator.run(FORCE, "weirlog-data", dataDir(1));
+        nodes.start(1);
+    }
+
+    private void endRecovery() throws IOException {
+        operator.awaitOutput(STATUS, "weirlog " + END);
+        assertContains(operator.improvise("explain cluster").out(), "A recovery is open");
+        operator.run(END);
+    }
+
+    /// A held round leaves no trace. So this waits for the first round of a node that starts later, without a recovery.
+    private void awaitRoundOfRetention() throws IOException {
+        try (var other = new TestCluster(folder.resolve("other"), 1, 1).startAll()) {
+            var its = new Topics(other, other.node(1).client());
+            its.create(ORDERS, SHORT_RETENTION, 1);
+            its.write(ORDERS, 0, 6, 2_000);
+            var oldest = find(other.config(1).dataDir().resolve("partitions/orders-0"), "*.log")
+                    .getFirst();
+            await(() -> "retention deletes " + oldest, Duration.ofSeconds(90), () -> !Files.exists(oldest));
+        }
+    }
+
+    private void keepOrders() {
+        topics.client().admin().alterTopic(ORDERS, Map.of("retention.ms", "-1"), Set.of());
+    }
+
+    private void assertAdvice(String cause) {
+        for (var line : List.of("cluster health", "explain partition orders 0", "explain append orders 0")) {
+            var advice = operator.improvise(line).out();
+            assertContains(advice.replaceAll("\\s+", " "), cause);
+            assertFalse(advice.contains("unclean"), advice);
+        }
+    }
+
+    private void assertRefused(String line, String reason) {
+        var result = operator.improvise(line);
+        assertEquals(1, result.code(), result::toString);
+        assertContains(result.out() + result.err(), reason);
+    }
+}

@@ -1,0 +1,70 @@
+package io.weirlog.server.explain;
+
+import io.weirlog.v1.FindingKind;
+import java.util.List;
+import java.util.Map;
+
+/// The texts for a recovery and the partitions that it has stopped.
+public final class RecoveryWords {
+    private static final String STATUS = Commands.weirlog("recovery status");
+
+    private RecoveryWords() {}
+
+    /// The message for `cluster health`.
+    public static String problem(RecoveryFinding finding) {
+        return "a recovery is open, because the metadata went back\n  " + remedy(finding) + " See: " + STATUS;
+    }
+
+    /// One line for `cluster health`.
+    public static String line(PartitionFinding.Stopped finding) {
+        return finding.partition() + ": " + of(finding).cause() + " See: " + STATUS;
+    }
+
+    static FindingText of(RecoveryFinding finding) {
+        return new FindingText(
+                FindingKind.FINDING_KIND_RECOVERY_OPEN,
+                "A recovery is open: retention, compaction and balancing wait for its end.",
+                "The metadata went back to an older state. Revoked tokens, deleted rules and old configs may be back.",
+                remedy(finding),
+                List.of(STATUS),
+                Map.of());
+    }
+
+    private static String remedy(RecoveryFinding finding) {
+        if (!finding.waitingFor().isEmpty()) {
+            return "Start " + Words.brokers(finding.waitingFor()) + ", or continue without the lost brokers.";
+        }
+        return finding.conflicts() > 0
+                ? "Choose a log for " + Words.count(finding.conflicts(), "partition") + "."
+                : "Repeat the lost changes, then end the recovery.";
+    }
+
+    static FindingText of(PartitionFinding.Stopped finding) {
+        var name = finding.partition();
+        return switch (finding.reason()) {
+            case WAITING ->
+                stopped(
+                        name,
+                        "A recovery compares its logs once all brokers have reported theirs.",
+                        "Start the missing brokers, or continue the recovery without them. If a replica stays offline,"
+                                + " stop its broker and continue without it.");
+            case CONFLICT ->
+                stopped(
+                        name,
+                        "A recovery has found logs that may contradict each other.",
+                        "Choose one with `weirlog recovery choose`. The others are kept.");
+            case NO_LOG ->
+                stopped(
+                                name,
+                                "A recovery has found no log of it.",
+                                "Start the broker that had it last. If that is lost, an unclean election resumes the"
+                                        + " partition on a replica in service.")
+                        .withDestructive(
+                                PartitionWords.uncleanElection(name), "The partition resumes without its records.");
+        };
+    }
+
+    private static FindingText stopped(PartitionName name, String cause, String remedy) {
+        return PartitionWords.offline(name, cause, remedy, STATUS);
+    }
+}
