@@ -105,9 +105,13 @@ record NewPartitions(int first, int count, int replicationFactor, List<List<Brok
     }
 
     /// All live replicas are in sync with the empty log.
-    private static PartitionImage create(MetadataState state, int partition, List<BrokerId> replicas) {
+    private PartitionImage create(MetadataState state, int partition, List<BrokerId> replicas) {
         var live = replicas.stream().filter(state::isLive).toList();
-        return new PartitionImage(partition, replicas, live, LeaderChooser.choose(state, live), new LeaderEpoch(0), 0);
+        // A lost history may have added the same partition, and readers may know its epochs (M5).
+        var epoch = first > 0 && state.history().hasHadRecovery()
+                ? HistoryRules.epochAfter(0, state.history().recovery().cause())
+                : new LeaderEpoch(0);
+        return new PartitionImage(partition, replicas, live, LeaderChooser.choose(state, live), epoch, 0);
     }
 
     private static List<ReplicaPlacement.Candidate> candidates(

@@ -12,6 +12,7 @@ import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.controller.LogReview;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.image.History;
@@ -63,6 +64,17 @@ class HistoryRulesTest extends RecoveryScenario {
             assertTrue(later.history().supersedes(first.history()));
         }
         assertEquals(image().index() + 3, first.state().logIndex());
+    }
+
+    @Test
+    void aPartitionThatIsAddedAgainRepeatsNoEpoch() {
+        cluster.accepted(force(NOW));
+        cluster.accepted(new MetadataCommand.CreatePartitions(
+                Commands.request(), new TopicRef.ById(id().topicId()), 2, List.of()));
+
+        assertEquals(
+                cluster.partition().leaderEpoch(),
+                cluster.topic().partitions().getLast().leaderEpoch());
     }
 
     @Test
