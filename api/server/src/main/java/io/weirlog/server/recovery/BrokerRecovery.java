@@ -109,6 +109,7 @@ public final class BrokerRecovery implements MetadataListener {
             } else if (!image.isRecovering()) {
                 return true;
             }
+            requireAllDirectories();
             if (seen.isPresent()) {
                 reportByHistory(epoch, image, seen.get(), logs);
             } else if (image.history().recovery().wantsReportOf(self)) {
@@ -123,6 +124,21 @@ public final class BrokerRecovery implements MetadataListener {
         }
         rename(logs);
         return true;
+    }
+
+    /// An offline directory may hold the only complete log of a partition, so only an operator may go on without it.
+    private void requireAllDirectories() throws NodeStartException {
+        if (!feed.image().history().recovery().awaited().contains(self)) {
+            return;
+        }
+        for (var directory : partitions.disks().dataDirectories().entrySet()) {
+            if (directory.getValue().isPresent()) {
+                throw new NodeStartException(
+                        "the cluster's recovery needs the logs in " + directory.getKey()
+                                + ", which is offline: " + directory.getValue().get()
+                                + ". Repair it. To go on without it, run weirlog recovery continue, or take it out of data.dirs");
+            }
+        }
     }
 
     /// A directory that was offline may return after the others have followed the recovery. Their logs are not foreign.

@@ -3,6 +3,7 @@ package io.weirlog.server.partition;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
@@ -27,6 +28,7 @@ import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.NodeStartException;
 import io.weirlog.server.recovery.BrokerRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -171,6 +173,21 @@ class LogsAtStartTest {
         Files.createDirectory(unreadable);
         assertEquals(Map.of(0, true), report(recovering(state(OTHER, 1))));
         assertTrue(Files.exists(mark) && Files.exists(unreadable));
+    }
+
+    @Test
+    void anAwaitedBrokerDoesNotReportWithoutOneOfItsDirectories() throws Exception {
+        var unreadable = second.resolve("orders-1/partition.metadata");
+        Files.delete(unreadable);
+        Files.createDirectory(unreadable);
+        var state = recovering(state(OTHER, 1));
+        var waiting = new Recovery(true, Recovery.NONE.cause(), List.of(SELF), List.of(), Recovery.Adopted.NONE);
+        var awaited =
+                state.evolve(new MetadataEvent.HistoryChanged(state.history().with(waiting)));
+
+        var refusal = assertThrows(NodeStartException.class, () -> report(awaited));
+
+        assertTrue(refusal.toString().contains(second + ", which is offline"), refusal::toString);
     }
 
     /// The broker had reported its logs, and crashed before it renamed them.
