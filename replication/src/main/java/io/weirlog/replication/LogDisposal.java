@@ -158,7 +158,7 @@ final class LogDisposal {
     /// Ends the partition's service and puts its directory aside.
     void setAside(PartitionHost host) {
         host.shard().executeIfAlive(host::keepLog);
-        release(host, this::setAsideLog);
+        delete(host);
     }
 
     /// Ends the partition's service and deletes its log, unless the host keeps it.
