@@ -93,7 +93,7 @@ final class LogOpener {
     private Offset makeReady(PartitionLog log, PartitionAssignment assignment) throws IOException {
         try {
             directories.opened(log.directory());
-            reports.logOpened();
+            reports.recheck();
             var watermark = watermarks.opened(assignment.id(), log);
             if (log.config().wasCompacted() && !log.compaction().deletes().isNoted()) {
                 // An older program may have dropped any that were committed. What is noted must outlast what it is

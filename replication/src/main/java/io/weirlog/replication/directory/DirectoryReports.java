@@ -58,7 +58,8 @@ public final class DirectoryReports {
         registry = metadata;
     }
 
-    public void logOpened() {
+    /// To be called when a log has opened, or the record may have changed unseen.
+    public void recheck() {
         isDue = true;
     }
 

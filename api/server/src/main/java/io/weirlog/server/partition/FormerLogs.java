@@ -74,6 +74,8 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
                 .filter(partition -> !partition.isHostedBy(self))
                 .ifPresent(partition -> removed(image, id, partition)));
         deleteStrays(image, deleted);
+        // A replica that was removed and added again meanwhile keeps its log, but has lost the record of its directory.
+        partitions.disks().reports().recheck();
     }
 
     void deleted(MetadataImage image, TopicId topic) {
