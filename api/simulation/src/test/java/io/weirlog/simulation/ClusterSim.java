@@ -126,6 +126,9 @@ public final class ClusterSim {
     void partitionAdded(TopicPartition id) {
         if (!partitionIds.contains(id)) {
             partitionIds.add(id);
+            if (oracle.truth(partitionIds.getFirst()).isForked()) {
+                oracle.truth(id).fork();
+            }
             activities.forEach(activity -> activity.startOn(id));
         }
     }

@@ -48,8 +48,13 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
             new Exclusion(
                     "loss beside a rollback",
                     Fault.ROLLBACKS,
-                    union(Fault.LOSSES, Fault.WIPE, Fault.DAMAGED_TAIL, Fault.BATCH_BITS, Fault.UNCLEAN_ELECTION),
+                    union(Fault.LOSSES, Fault.WIPE, Fault.DAMAGED_TAIL, Fault.BATCH_BITS),
                     "these may take the last copy of a record, and the oracles cannot tell that from a faulty recovery"),
+            new Exclusion(
+                    "third history",
+                    Set.of(Fault.OLDER_NODES),
+                    Set.of(Fault.UNCLEAN_ELECTION),
+                    "the oracle cannot learn what an election gives up while two histories write"),
             new Exclusion(
                     "two histories",
                     Set.of(Fault.OLDER_NODES),

@@ -63,7 +63,10 @@ final class FlippedBatches {
 
     /// The batches of a segment, up to a torn end.
     List<Stored> batches(SimNode node, Path file) throws IOException {
-        var segment = ByteBuffer.wrap(node.disk().content(file));
+        return batches(node, file, ByteBuffer.wrap(node.disk().content(file)));
+    }
+
+    List<Stored> batches(SimNode node, Path file, ByteBuffer segment) {
         var own = flips.stream().filter(flip -> flip.replica().node() == node).toList();
         var found = new ArrayList<Stored>();
         for (var at = 0; at + BatchFormat.HEADER_BYTES <= segment.limit(); ) {

@@ -4,6 +4,7 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.StoredLog;
+import io.weirlog.log.fault.LossMode;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.record.RecordBatch;
@@ -11,6 +12,7 @@ import io.weirlog.replication.directory.StoredDirectory;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -67,13 +69,11 @@ final class RecoveryOracle {
         return hasAdoptedLogs;
     }
 
-    void conflictShown(TopicPartition id) {
-        check(cluster.plan.has(Fault.OLDER_NODES), "M6: only one history has written %s, but it has a conflict", id);
-        cluster.world.count("recovery: conflict");
-    }
-
-    void chooses(TopicPartition id) {
-        chosen.add(id);
+    /// Notes that the operator decides with which log a partition goes on.
+    void decides(String topic, int partition) {
+        if (topic.equals(ClusterSim.TOPIC_NAME)) {
+            chosen.add(new TopicPartition(ClusterSim.TOPIC, partition));
+        }
     }
 
     /// Notes the acknowledged records that the disks still hold, just before the metadata go back to a position.
@@ -93,9 +93,7 @@ final class RecoveryOracle {
                     .map(each -> new Acknowledged(id.partition(), each.getValue(), each.getKey()))
                     .filter(held::contains)
                     .forEach(owed::add);
-        }
-        for (var i = 0; i < SimPlan.PARTITIONS_MAX; i++) {
-            cluster.oracle.truth(new TopicPartition(ClusterSim.TOPIC, i)).fork();
+            cluster.oracle.truth(id).fork();
         }
     }
 
@@ -137,10 +135,16 @@ final class RecoveryOracle {
         }
     }
 
+    /// Reads the records that would survive a power failure.
     private void read(SimNode node, TopicPartition id, Path directory, Set<Acknowledged> found) {
-        try (var _ = node.disk().faults().spared()) {
-            for (var file : new StoredLog(node.disk(), directory).segments(0, Long.MAX_VALUE)) {
-                cluster.rot.flips.batches(node, file).stream()
+        var durable = node.disk().recoverAs(LossMode.ALL_LOST, 0);
+        if (!durable.exists(directory)) {
+            return;
+        }
+        try {
+            var log = new StoredLog(durable, directory).afterReplay();
+            for (var file : log.segments(0, Long.MAX_VALUE)) {
+                cluster.rot.flips.batches(node, file, ByteBuffer.wrap(log.disk().content(file))).stream()
                         .map(FlippedBatches.Stored::batch)
                         .takeWhile(RecordBatch::crcIsValid)
                         .forEach(batch -> LogContent.visit(

@@ -23,19 +23,18 @@ final class SimExpiringTopic implements Activity {
 
     private final ClusterSim cluster;
     private final Random random;
-    private final SimInternalTopic topic;
     /// The start of the leader's log in each epoch of an open recovery.
     private final Map<LeaderEpoch, Offset> starts = new HashMap<>();
 
     SimExpiringTopic(ClusterSim cluster) {
         this.cluster = cluster;
         this.random = cluster.world.random(NAME);
-        this.topic = new SimInternalTopic(cluster, NAME, ID.topicId());
     }
 
     @Override
     public void setUp() {
-        topic.create(1, 2, Map.of(TopicConfigs.CLEANUP_POLICY, "delete", TopicConfigs.RETENTION_MS, "1000"));
+        new SimInternalTopic(cluster, NAME, ID.topicId())
+                .create(1, 2, Map.of(TopicConfigs.CLEANUP_POLICY, "delete", TopicConfigs.RETENTION_MS, "1000"));
     }
 
     static void keepForEver(ClusterSim cluster) {
@@ -80,11 +79,10 @@ final class SimExpiringTopic implements Activity {
 
     @Override
     public Optional<String> unrest() {
-        return topic.unrest()
-                .or(() -> leader().filter(_ -> cluster.metadata.lost().isPresent())
-                        .flatMap(life -> life.view(ID))
-                        .flatMap(SimReplica::logOf)
-                        .filter(log -> log.logStartOffset().isBefore(log.logEndOffset()))
-                        .map(_ -> "M6: retention has not resumed after the recovery"));
+        return leader().filter(_ -> cluster.metadata.lost().isPresent())
+                .flatMap(life -> life.view(ID))
+                .flatMap(SimReplica::logOf)
+                .filter(log -> log.logStartOffset().isBefore(log.logEndOffset()))
+                .map(_ -> "M6: retention has not resumed after the recovery");
     }
 }

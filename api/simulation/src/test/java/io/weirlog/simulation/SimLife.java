@@ -345,7 +345,7 @@ final class SimLife extends SimHost {
         try {
             return broker().recovery().reportAtStart(registered);
         } catch (IOException | NodeStartException e) {
-            // The start fails on a read error, or if a late command has ended the recovery or this registration.
+            // The start fails after a disk error, or if a late command has ended the recovery or this registration.
             world().say(() -> this + " cannot report its logs: " + e);
             world().count("start that cannot report its logs");
             after(0, node::kill);

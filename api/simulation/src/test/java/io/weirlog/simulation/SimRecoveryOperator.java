@@ -1,50 +1,78 @@
 package io.weirlog.simulation;
 
-import io.weirlog.common.TopicPartition;
+import io.grpc.MethodDescriptor;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
-import io.weirlog.metadata.controller.RecoveryStatus;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ChooseLogRequest;
+import io.weirlog.v1.ContinueRecoveryRequest;
+import io.weirlog.v1.DescribeRecoveryRequest;
+import io.weirlog.v1.DescribeRecoveryResponse;
+import io.weirlog.v1.ElectLeadersRequest;
+import io.weirlog.v1.ElectionKind;
+import io.weirlog.v1.EndRecoveryRequest;
+import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.StopReason;
+import io.weirlog.v1.StoppedPartition;
 import java.util.List;
-import java.util.Random;
 
-/// Leads a recovery by its status: goes on without absent brokers, chooses logs at random, and ends it.
+/// Leads a recovery through the public services: goes on without absent brokers, chooses logs at random, and ends it.
 ///
 /// @param isImpatient whether the operator goes on without absent brokers, and gives up their logs
-record SimRecoveryOperator(ClusterSim cluster, Random random, boolean isImpatient) {
+record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpatient) {
     void start() {
-        cluster.world.after(50_000 + random.nextInt(400_000), () -> {
-            start();
-            act(MetadataImage.of(cluster.metadata.latest()));
+        cluster.clients.spawn(() -> {
+            while (true) {
+                caller.pause(400_000);
+                caller.call(
+                                RecoveryServiceGrpc.getDescribeRecoveryMethod(),
+                                DescribeRecoveryRequest.getDefaultInstance())
+                        .ifPresent(this::act);
+            }
         });
     }
 
-    private void act(MetadataImage image) {
-        var status = RecoveryStatus.of(image);
-        status.conflicts().forEach(id -> {
-            cluster.oracle.recovery.conflictShown(id);
-            choose(image, id);
-        });
-        if (isImpatient || cluster.isCalm()) {
-            status.lost().forEach(id -> choose(image, id));
-        }
-        if (!status.waitingFor().isEmpty()) {
-            if (isImpatient && !cluster.isCalm()) {
-                propose(new HistoryRequest.Proceed());
+    private void act(DescribeRecoveryResponse status) {
+        for (var partition : status.getStoppedPartitionsList()) {
+            if (partition.getReason() == StopReason.STOP_REASON_CONFLICT) {
+                choose(partition);
+            } else if (partition.getReason() == StopReason.STOP_REASON_NO_LOG && (isImpatient || cluster.isCalm())) {
+                electUncleanly(partition);
             }
-        } else if (image.isRecovering() && random.nextInt(4) == 0) {
-            propose(new HistoryRequest.End());
         }
+        if (status.getAwaitedBrokerIdsCount() > 0) {
+            if (isImpatient && !cluster.isCalm()) {
+                call(RecoveryServiceGrpc.getContinueRecoveryMethod(), ContinueRecoveryRequest.getDefaultInstance());
+            }
+        } else if (status.getOpen() && caller.random().nextInt(4) == 0) {
+            call(RecoveryServiceGrpc.getEndRecoveryMethod(), EndRecoveryRequest.getDefaultInstance());
+        }
+        var image = MetadataImage.of(cluster.metadata.latest());
         if (cluster.isCalm() && image.history().hasHadRecovery() && !image.isRecovering()) {
             addLostPartitions(image);
         }
     }
 
-    private void choose(MetadataImage image, TopicPartition id) {
-        cluster.oracle.recovery.chooses(id);
-        var replicas = image.partition(id).orElseThrow().replicas();
-        propose(new HistoryRequest.Choose(id, replicas.get(random.nextInt(replicas.size()))));
+    private void choose(StoppedPartition partition) {
+        ClusterOracle.check(
+                cluster.plan.has(Fault.OLDER_NODES), "M6: one history has caused the conflict %s", partition);
+        cluster.oracle.recovery.decides(partition.getTopic(), partition.getPartition());
+        var log = partition.getLogs(caller.random().nextInt(partition.getLogsCount()));
+        call(
+                RecoveryServiceGrpc.getChooseLogMethod(),
+                ChooseLogRequest.newBuilder()
+                        .setTopic(partition.getTopic())
+                        .setPartition(partition.getPartition())
+                        .setBrokerId(log.getBrokerId())
+                        .build());
+    }
+
+    private void electUncleanly(StoppedPartition partition) {
+        cluster.oracle.recovery.decides(partition.getTopic(), partition.getPartition());
+        var request = ElectLeadersRequest.newBuilder().setKind(ElectionKind.ELECTION_KIND_UNCLEAN);
+        request.addPartitionsBuilder().setTopic(partition.getTopic()).setPartition(partition.getPartition());
+        call(AdminServiceGrpc.getElectLeadersMethod(), request.build());
     }
 
     /// A recovery cannot know of partitions without a log.
@@ -62,8 +90,7 @@ record SimRecoveryOperator(ClusterSim cluster, Random random, boolean isImpatien
         }
     }
 
-    private void propose(HistoryRequest request) {
-        cluster.world.count("recovery: " + request.getClass().getSimpleName());
-        cluster.metadata.propose(new MetadataCommand.AlterHistory(cluster.metadata.newRequest(), request), _ -> {});
+    private <Q> void call(MethodDescriptor<Q, ?> method, Q request) {
+        caller.call(method, request).ifPresent(_ -> cluster.world.count("recovery: " + method.getBareMethodName()));
     }
 }

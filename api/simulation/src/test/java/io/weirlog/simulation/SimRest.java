@@ -52,7 +52,11 @@ final class SimRest {
     }
 
     private boolean hasFailedDisk(SimNode node) {
-        return failures(node).findAny().isPresent();
+        // A data directory without replicas can fail too.
+        return failures(node).findAny().isPresent()
+                || node.life().filter(SimLife::isOpen).stream()
+                        .flatMap(life -> life.partitions().disks().dataDirectories().values().stream())
+                        .anyMatch(Optional::isPresent);
     }
 
     private Stream<String> failures(SimNode node) {

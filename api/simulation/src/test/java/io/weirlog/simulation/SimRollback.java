@@ -90,7 +90,7 @@ final class SimRollback implements Activity {
         cluster.nodes().stream()
                 .filter(node -> !copy.disks().containsKey(node) && (areAllLate || random.nextBoolean()))
                 .forEach(this::delay);
-        new SimRecoveryOperator(cluster, random, forks && random.nextBoolean()).start();
+        new SimRecoveryOperator(cluster, new SimCaller(cluster, random), forks && random.nextBoolean()).start();
     }
 
     /// Older metadata can be noticed only if a disk that stays has a durable mark of later ones.
@@ -129,6 +129,14 @@ final class SimRollback implements Activity {
         });
     }
 
+    /// Adopted topics belong to no other activity.
+    @Override
+    public Optional<String> unrest() {
+        return MetadataImage.of(metadata.latest()).topics().stream()
+                .flatMap(topic -> new SimInternalTopic(cluster, topic.name(), topic.id()).unrest().stream())
+                .findFirst();
+    }
+
     /// Runs the calm cluster until its recovery has ended, and checks the result.
     void awaitRecovery() {
         if (metadata.lost().isEmpty()) {
@@ -149,6 +157,9 @@ final class SimRollback implements Activity {
         var image = MetadataImage.of(metadata.latest());
         if (!image.history().hasHadRecovery()) {
             return Optional.of("M5: the older metadata are not noticed");
+        }
+        if (metadata.underWay().stream().anyMatch(MetadataCommand.AlterHistory.class::isInstance)) {
+            return Optional.of("a late command may open the recovery again");
         }
         var rest = new SimRest(cluster);
         return cluster.nodes().stream()
