@@ -2,6 +2,7 @@ package io.weirlog.metadata;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.Endpoint;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -104,5 +105,10 @@ public record QuorumConfig(
         if (!condition) {
             throw new IllegalArgumentException("metadata quorum: " + message);
         }
+    }
+
+    /// Returns the id of the quorum of the cluster with this `cluster.id`.
+    public static UUID idOfCluster(String name) {
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 }

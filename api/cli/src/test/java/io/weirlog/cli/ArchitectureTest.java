@@ -117,7 +117,7 @@ class ArchitectureTest {
                 .whereLayer("metadata")
                 .mayOnlyBeAccessedByLayers("server", "metadata files", "kafka")
                 .whereLayer("metadata files")
-                .mayOnlyBeAccessedByLayers("cli")
+                .mayOnlyBeAccessedByLayers("cli", "server")
                 .whereLayer("coordinator")
                 .mayOnlyBeAccessedByLayers("server", "kafka")
                 .whereLayer("server")

@@ -16,7 +16,7 @@ import io.weirlog.storage.v1.ReviewStep;
 import java.util.ArrayList;
 
 /// The history and its recoveries, in commands, events and snapshots.
-final class HistoryCodec {
+public final class HistoryCodec {
     private static final StoredEnum<PartitionReview.Stage, ReviewStage> STAGES =
             new StoredEnum<>(PartitionReview.Stage.class, ReviewStage.class, "REVIEW_STAGE_");
     private static final StoredEnum<HistoryRequest.Step, ReviewStep> STEPS =
@@ -24,7 +24,7 @@ final class HistoryCodec {
 
     private HistoryCodec() {}
 
-    static HistoryRecord encoded(History history) {
+    public static HistoryRecord encoded(History history) {
         var record = HistoryRecord.newBuilder().setOrigin(history.origin()).setSkipped(history.skipped());
         history.eras().forEach(era -> record.addErasBuilder().setId(era.id()).setAfterIndex(era.afterIndex()));
         var recovery = history.recovery();
@@ -43,7 +43,7 @@ final class HistoryCodec {
         return record.build();
     }
 
-    static History decoded(HistoryRecord record) throws MalformedRecordException {
+    public static History decoded(HistoryRecord record) throws MalformedRecordException {
         var stored = record.getRecovery();
         var partitions = new ArrayList<TopicPartition>();
         for (var id : stored.getAdoptedPartitionsList()) {

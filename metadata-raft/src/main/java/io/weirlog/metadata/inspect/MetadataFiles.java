@@ -2,6 +2,7 @@ package io.weirlog.metadata.inspect;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.SnapshotCodec;
@@ -9,6 +10,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.ratis.RaftLogFile;
 import io.weirlog.metadata.ratis.RaftLogFile.Entry;
+import io.weirlog.metadata.ratis.VotesFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -111,6 +113,21 @@ public final class MetadataFiles {
         return newest;
     }
 
+    /// The newest term that the voter has seen.
+    long term() throws IOException, MetadataFilesException {
+        return new VotesFile(current())
+                .term()
+                .orElseThrow(
+                        () -> new MetadataFilesException("the file raft-meta is missing or damaged in " + current()));
+    }
+
+    /// The history that these files prove to be committed.
+    public VoterHistory history(BrokerId voter) throws IOException, MetadataFilesException {
+        var image = replay(OptionalLong.empty()).image();
+        var voters = voters().map(Entry.Voters::voters).orElse(List.of());
+        return new VoterHistory(voter, term(), voters, image.history(), image.index(), false);
+    }
+
     /// Takes one line of a dump.
     @FunctionalInterface
     public interface LineConsumer {
@@ -207,9 +224,14 @@ public final class MetadataFiles {
                     "entry %d is not there yet: the last one is %d".formatted(end, Math.max(lastIndex, start.index())));
         }
         var state = start.state();
+        long next = start.index() + 1;
         for (var entry : entries) {
-            if (entry.index() > start.index() && entry.index() <= end && entry instanceof Entry.Command command) {
-                state = applied(state, command);
+            if (entry.index() > start.index() && next <= end) {
+                if (entry.index() != next) {
+                    throw new MetadataFilesException("entry %d is missing from the log, or damaged".formatted(next));
+                }
+                next++;
+                state = entry instanceof Entry.Command command ? applied(state, command) : state;
             }
         }
         return new Known(end, SnapshotCodec.hash(state), Math.max(0, lastIndex - end), MetadataImage.of(state));
@@ -244,8 +266,7 @@ public final class MetadataFiles {
 
     /// A single voter commits what it writes. With others, only what some later entry says is certain.
     private long committed(List<Entry> entries, long lastIndex) throws IOException {
-        var voters = voters().map(Entry.Voters::voters).orElse(List.<BrokerId>of());
-        if (voters.size() <= 1) {
+        if (voters().map(Entry.Voters::isSole).orElse(true)) {
             return lastIndex;
         }
         return entries.stream()

@@ -2,7 +2,6 @@ package io.weirlog.metadata.inspect;
 
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.ratis.RaftLogFile;
-import io.weirlog.metadata.ratis.RaftLogFile.Entry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -31,10 +30,17 @@ public final class RaftLogRepair {
     /// @param dryRun whether only to tell what would be cut
     /// @throws MetadataFilesException if this log must not be cut; nothing was changed
     public static Result repair(Path folder, boolean dryRun) throws IOException, MetadataFilesException {
-        return StoppedNode.change(folder, metadata -> cut(metadata, MetadataFiles.open(metadata), dryRun));
+        return StoppedNode.change(folder, metadata -> {
+            var files = MetadataFiles.open(metadata);
+            if (cutTornEnd(metadata, files, true) instanceof Result.Cut) {
+                checkAlone(files);
+            }
+            return cutTornEnd(metadata, files, dryRun);
+        });
     }
 
-    private static Result cut(Path metadata, MetadataFiles files, boolean dryRun)
+    /// @throws MetadataFilesException if the log has other damage
+    static Result cutTornEnd(Path metadata, MetadataFiles files, boolean dryRun)
             throws IOException, MetadataFilesException {
         var logFiles = files.logFiles();
         for (var file : logFiles) {
@@ -47,7 +53,6 @@ public final class RaftLogRepair {
                             "%s is damaged at %d and whole entries follow: this is not a torn write, and cutting would lose them; restore the metadata directory from a copy"
                                     .formatted(file, torn.position()));
                 }
-                checkAlone(files);
                 return dryRun
                         ? new Result.Cut(file, torn.position(), torn.bytes(), Optional.empty())
                         : cut(file, torn, unusedName(metadata, file));
@@ -57,8 +62,10 @@ public final class RaftLogRepair {
     }
 
     private static void checkAlone(MetadataFiles files) throws IOException, MetadataFilesException {
-        var voters = files.voters().map(Entry.Voters::voters);
-        if (voters.isPresent() && voters.get().size() > 1) {
+        var voters = files.voters()
+                .filter(all -> !all.isSole())
+                .map(all -> all.leaving().size() > 1 ? all.leaving() : all.voters());
+        if (voters.isPresent()) {
             throw new MetadataFilesException(
                     "this voter is one of several (%s), and could lose entries that it has acknowledged; remove it (weirlog controller remove), move its metadata directory away, and add it again"
                             .formatted(voters.get()));

@@ -3,13 +3,16 @@ package io.weirlog.metadata.inspect;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.PreviousVoterState;
+import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.quorum.MetadataQuorum;
+import io.weirlog.metadata.quorum.VoterMark;
 import io.weirlog.metadata.ratis.RaftLogFile;
+import io.weirlog.metadata.ratis.VotesFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,17 +22,18 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /// Lets a controller go on alone when the majority is lost for good. By an entry at the end of its log it is the
-/// only one that votes, and all that it holds is committed. What the others had committed without it is lost; and
-/// none of them may come back with its old metadata, for with a majority of the old voters they would go on as
-/// well. From feature level 4 on, a second entry opens a recovery.
+/// only one that votes, and all that it holds is committed. Changes that only the others had are lost.
+/// The term leaps, which shuts the former voters out ([VoterHistory]). From feature level 4 on, a second entry opens a
+/// recovery.
 public final class SoleVoter {
     private SoleVoter() {}
 
     /// @param voter who votes alone
     /// @param former all who voted before
     /// @param index of the last entry that it holds
+    /// @param term of that entry
     /// @param recovers whether the cluster starts with an open recovery
-    public record Result(BrokerId voter, List<BrokerId> former, long index, boolean recovers) {}
+    public record Result(BrokerId voter, List<BrokerId> former, long index, long term, boolean recovers) {}
 
     /// @param dryRun whether only to tell what would come of it
     /// @throws MetadataFilesException if it cannot go on alone; nothing was changed
@@ -39,12 +43,9 @@ public final class SoleVoter {
 
     private static Result make(Path metadata, MetadataFiles files, boolean dryRun)
             throws IOException, MetadataFilesException {
-        var voter = MetadataQuorum.formerVoter(metadata)
-                .orElseThrow(() -> new MetadataFilesException(metadata + " does not name its node"));
-        if (MetadataQuorum.formerState(metadata) == PreviousVoterState.REMOVED) {
-            throw new MetadataFilesException(
-                    "node " + voter + " was removed from the controllers: its metadata is stale");
-        }
+        var voter = voterOf(metadata);
+        long nextTerm = VoterHistory.termAfterLeap(files.term(), System.currentTimeMillis());
+        var _ = RaftLogRepair.cutTornEnd(metadata, files, true);
         var voters = files.voters().orElseThrow(() -> new MetadataFilesException("this node knows no controllers"));
         var address = Optional.ofNullable(voters.addresses().get(voter))
                 .orElseThrow(() -> new MetadataFilesException(
@@ -54,10 +55,6 @@ public final class SoleVoter {
         Optional<RaftLogFile> last = Optional.empty();
         for (var path : files.logFiles()) {
             var file = RaftLogFile.read(path);
-            if (file.damage().isPresent()) {
-                throw new MetadataFilesException(
-                        path + " is damaged: " + file.damage().get().problem());
-            }
             if (!file.entries().isEmpty()) {
                 index = file.entries().getLast().index();
                 term = file.entries().getLast().term();
@@ -73,15 +70,32 @@ public final class SoleVoter {
             index = snapshots.getLast().index();
             term = snapshots.getLast().term();
         }
-        // While a change is under way, those who leave are still needed for a majority.
-        boolean alone = voters.voters().size() == 1 && voters.leaving().isEmpty();
         var image = files.replay(OptionalLong.of(index)).image();
         var opening = opening(image);
-        if (!dryRun && (!alone || opening.isPresent())) {
+        if (!dryRun && (!voters.isSole() || opening.isPresent() || VoterMark.FORCING.isIn(metadata))) {
+            VoterMark.FORCING.set(metadata);
+            // The repair command refuses one of several voters, and the others can no longer replace this one.
+            var _ = RaftLogRepair.cutTornEnd(metadata, files, false);
             var sole = new RaftLogFile.Entry.Voters(index + 1, term, List.of(voter), List.of(), Map.of(voter, address));
             RaftLogFile.appendSoleVoter(files.current(), last, sole, opening);
+            new VotesFile(files.current()).begin(nextTerm);
+            VoterMark.FORCING.clear(metadata);
         }
-        return new Result(voter, voters.voters(), index, Feature.HISTORY.isIn(image.featureLevel()));
+        return new Result(voter, voters.voters(), index, term, Feature.HISTORY.isIn(image.featureLevel()));
+    }
+
+    private static BrokerId voterOf(Path metadata) throws IOException, MetadataFilesException {
+        var voter = MetadataQuorum.formerVoter(metadata)
+                .orElseThrow(() -> new MetadataFilesException(metadata + " does not name its node"));
+        if (MetadataQuorum.formerState(metadata) == PreviousVoterState.REMOVED) {
+            throw new MetadataFilesException(
+                    "node " + voter + " was removed from the controllers: its metadata is stale");
+        }
+        if (VoterMark.SUPERSEDED.isIn(metadata)) {
+            throw new MetadataFilesException("the cluster has continued without this metadata. If all newer metadata"
+                    + " is lost, delete " + VoterMark.SUPERSEDED.fileIn(metadata) + " and try again");
+        }
+        return voter;
     }
 
     /// A repetition opens the recovery again, because the directory may be a copy that has been started before.

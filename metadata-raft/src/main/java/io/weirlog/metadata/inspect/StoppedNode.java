@@ -1,9 +1,12 @@
 package io.weirlog.metadata.inspect;
 
 import io.weirlog.common.DirectoryLock;
+import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.quorum.MetadataQuorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Properties;
 
 /// Keeps a node from starting while its metadata are changed.
 final class StoppedNode {
@@ -23,6 +26,37 @@ final class StoppedNode {
         if (!Files.exists(lockFile)) {
             throw new MetadataFilesException("there is no metadata in " + folder);
         }
+        var home = metadata.toAbsolutePath().normalize();
+        checkOwner(metadata, home.resolveSibling("node.properties"));
+        // A starting node locks the metadata only after it has asked the other controllers.
+        var nodeLock = home.resolveSibling("node.lock");
+        return Files.exists(nodeLock)
+                ? locked(nodeLock, metadata, _ -> locked(lockFile, metadata, change))
+                : locked(lockFile, metadata, change);
+    }
+
+    /// The node would refuse to start with the metadata of another cluster or node.
+    private static void checkOwner(Path metadata, Path nodeProperties) throws IOException, MetadataFilesException {
+        if (!Files.exists(nodeProperties)) {
+            return;
+        }
+        var node = new Properties();
+        try (var text = Files.newBufferedReader(nodeProperties)) {
+            node.load(text);
+        }
+        var group = QuorumConfig.idOfCluster(node.getProperty("cluster.id", ""));
+        if (!MetadataFiles.open(metadata).current().endsWith(group + "/current")) {
+            throw new MetadataFilesException(metadata + " belongs to another cluster than " + nodeProperties);
+        }
+        var voter = MetadataQuorum.formerVoter(metadata);
+        if (voter.isPresent() && !voter.get().toString().equals(node.getProperty("node.id"))) {
+            throw new MetadataFilesException(
+                    metadata + " belongs to node " + voter.get() + ", unlike " + nodeProperties);
+        }
+    }
+
+    private static <T> T locked(Path lockFile, Path metadata, Change<T> change)
+            throws IOException, MetadataFilesException {
         try (var lock = new DirectoryLock(lockFile)) {
             if (!lock.tryAcquire()) {
                 throw new MetadataFilesException("a node is using " + metadata + ": stop it first");

@@ -14,6 +14,7 @@ import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.QuorumRoleListener;
 import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.Submission;
+import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataState;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,13 +42,16 @@ public final class MetadataQuorum implements AutoCloseable {
     private final RoleStatus status = new RoleStatus();
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    private final Predicate<BrokerId> isApart;
     private final RatisNode node;
     private final ProposingClient client;
     private final VoterChanges changes;
 
     private final QuorumMeters meters;
 
-    private MetadataQuorum(QuorumConfig config, MeterRegistry registry) throws QuorumStartException {
+    private MetadataQuorum(QuorumConfig config, MeterRegistry registry, Predicate<BrokerId> isApart)
+            throws QuorumStartException {
+        this.isApart = isApart;
         this.folder = QuorumDirectory.open(config);
         try {
             this.node = RatisNode.start(config, folder.raftDirectory(), folder.joined(), registry, new Listener());
@@ -63,7 +68,13 @@ public final class MetadataQuorum implements AutoCloseable {
     ///
     /// @param registry where to tell how the quorum is doing
     public static MetadataQuorum start(QuorumConfig config, MeterRegistry registry) throws QuorumStartException {
-        return new MetadataQuorum(config, registry);
+        return start(config, registry, _ -> false);
+    }
+
+    /// Joins the quorum, and refuses the messages of each voter while it has another history.
+    public static MetadataQuorum start(QuorumConfig config, MeterRegistry registry, Predicate<BrokerId> isApart)
+            throws QuorumStartException {
+        return new MetadataQuorum(config, registry, isApart);
     }
 
     /// Joins the quorum without telling any meters.
@@ -133,6 +144,28 @@ public final class MetadataQuorum implements AutoCloseable {
     /// The voters as this node knows them; how far each of them is only the active controller knows.
     public QuorumDescription describe() {
         return node.describe();
+    }
+
+    /// The history that this member has applied.
+    ///
+    /// @param confirmed whether [#newestIndex] has just succeeded
+    public VoterHistory history(boolean confirmed) {
+        var quorum = describe();
+        var state = node.state();
+        var voters = quorum.voters().stream().map(QuorumDescription.Member::id).toList();
+        return new VoterHistory(quorum.self(), quorum.term(), voters, state.history(), state.index(), confirmed);
+    }
+
+    /// Marks the metadata with [VoterMark#SUPERSEDED], and fails this member.
+    public void supersede(String reason) {
+        var cause = new IllegalStateException(reason);
+        try {
+            folder.superseded();
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+        status.fail(cause);
+        node.halt();
     }
 
     /// Whether this member has applied all that it knows of the log, and an active controller is known: after a
@@ -213,6 +246,11 @@ public final class MetadataQuorum implements AutoCloseable {
         @Override
         public void applied(Applied applied) {
             feed.publishIfNewer(applied.state(), applied.events());
+        }
+
+        @Override
+        public boolean isApart(BrokerId voter) {
+            return isApart.test(voter);
         }
 
         @Override

@@ -8,11 +8,12 @@ import io.weirlog.metadata.QuorumStartException;
 import io.weirlog.metadata.QuorumStartException.Reason;
 import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.quorum.VoterIdentity.Membership;
+import io.weirlog.metadata.ratis.VotesFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /// The quorum's directory. Opening it takes its lock and checks that it belongs to this node.
@@ -79,8 +80,7 @@ final class QuorumDirectory implements AutoCloseable {
 
     /// A node stores its leader's term before any entry, and is added only once it has the entries.
     private static boolean hasSeenNoTerm(Path votes) throws IOException {
-        return Files.exists(votes)
-                && Files.readAllLines(votes, StandardCharsets.ISO_8859_1).contains("term=0");
+        return new VotesFile(votes.resolveSibling("")).term().equals(OptionalLong.of(0));
     }
 
     private static Path votesFile(Path directory, UUID clusterId) {
@@ -112,6 +112,10 @@ final class QuorumDirectory implements AutoCloseable {
     void removed() throws IOException {
         membership = Membership.REMOVED;
         write(true);
+    }
+
+    void superseded() throws IOException {
+        VoterMark.SUPERSEDED.set(config.directory());
     }
 
     private void write(boolean formatted) throws IOException {
@@ -157,6 +161,10 @@ final class QuorumDirectory implements AutoCloseable {
                     Reason.REMOVED_FROM_QUORUM,
                     "belongs to a voter that was removed from the quorum",
                     "; take \"controller\" out of the node's roles, or move the directory away and add the node again");
+        }
+        if (VoterMark.FORCING.isIn(config.directory())) {
+            throw refused(
+                    Reason.STATE_DAMAGED, "was changed only in part", "; run weirlog metadata force-single again");
         }
         var votes = votesFile(config.directory(), config.clusterId());
         if (!Files.exists(votes)) {

@@ -53,7 +53,8 @@ final class RoleStatus implements AutoCloseable {
     }
 
     void fail(Throwable cause) {
-        failure.completeAsync(() -> cause);
+        // A waiting start must wake up once the failure is visible.
+        var _ = failure.completeAsync(() -> cause).thenRun(() -> become(new QuorumRole.Searching()));
         become(new QuorumRole.Searching());
     }
 

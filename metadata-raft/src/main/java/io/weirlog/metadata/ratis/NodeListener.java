@@ -1,5 +1,6 @@
 package io.weirlog.metadata.ratis;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataState;
@@ -15,6 +16,9 @@ public interface NodeListener {
 
     /// One command was committed and applied. In the order of the log.
     void applied(Applied applied);
+
+    /// Whether that voter is known to have another history, so that its messages must be refused.
+    boolean isApart(BrokerId voter);
 
     void roleChanged(QuorumRole role);
 

@@ -62,7 +62,12 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         /// @param addresses where each of the voters is reached
         record Voters(
                 long index, long term, List<BrokerId> voters, List<BrokerId> leaving, Map<BrokerId, String> addresses)
-                implements Entry {}
+                implements Entry {
+            /// Leaving voters are still needed for a majority.
+            public boolean isSole() {
+                return voters.size() == 1 && leaving.isEmpty();
+            }
+        }
 
         /// @param commitEnd one past an entry that was committed when this one was written
         record CommitNote(long index, long term, long commitEnd) implements Entry {}

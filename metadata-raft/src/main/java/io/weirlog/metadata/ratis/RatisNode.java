@@ -115,7 +115,8 @@ public final class RatisNode implements AutoCloseable {
                 .ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, RatisSettings.tls(tls)));
         var own = raftDirectory.resolve(config.clusterId().toString());
         FormerWrites.makeDurable(own.resolve("current"));
-        this.requests = new VoterRequests(ownId, own, this::syncedIndex);
+        this.requests =
+                new VoterRequests(ownId, own, this::syncedIndex, new ForeignVoters(this::term, listener::isApart));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new PeersOnly(config.tls(), requests));
         this.server = RaftServer.newBuilder()
                 .setServerId(ownId)
@@ -162,6 +163,12 @@ public final class RatisNode implements AutoCloseable {
         LOG.error("{}", cause.getMessage());
         machine.expectClose();
         listener.failed(cause);
+        halt();
+    }
+
+    /// Stops voting and leading without waiting for [#close].
+    public void halt() {
+        machine.expectClose();
         Thread.ofPlatform().daemon().name("metadata-quorum-close").start(this::closeServer);
     }
 
@@ -233,6 +240,14 @@ public final class RatisNode implements AutoCloseable {
                     >= division.getRaftLog().getNextIndex();
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    private long term() {
+        try {
+            return server.getDivision(group.getGroupId()).getInfo().getCurrentTerm();
+        } catch (IOException e) {
+            return 0; // Ratis refuses all messages while it is closed.
         }
     }
 

@@ -50,6 +50,7 @@ final class VoterRequests implements ServerInterceptor {
     private final RaftPeerId self;
     private final Path directory;
     private final LongSupplier syncedIndex;
+    private final ForeignVoters foreign;
 
     /// Messages that are being handed to Ratis.
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -61,7 +62,8 @@ final class VoterRequests implements ServerInterceptor {
 
     /// @param directory where Ratis keeps this voter's votes, log and snapshots, in directories of their own
     /// @param syncedIndex of the last entry that is on disk
-    VoterRequests(RaftPeerId self, Path directory, LongSupplier syncedIndex) {
+    VoterRequests(RaftPeerId self, Path directory, LongSupplier syncedIndex, ForeignVoters foreign) {
+        this.foreign = foreign;
         this.self = self;
         this.directory = directory;
         this.syncedIndex = syncedIndex;
@@ -133,6 +135,9 @@ final class VoterRequests implements ServerInterceptor {
                 } else if (isForAnother(message)) {
                     refuse(Status.FAILED_PRECONDITION.withDescription(
                             "this is controller " + self + ", and another one was meant"));
+                } else if (foreign.haveSent(message)) {
+                    refuse(Status.FAILED_PRECONDITION.withDescription(
+                            "controller " + self + " has another history of the metadata"));
                 } else if (!(message instanceof AppendEntriesRequestProto append)) {
                     super.onMessage(message);
                 } else if (append.getEntriesCount() == 0) {

@@ -3,12 +3,20 @@ package io.weirlog.metadata.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.MembershipResult;
 import io.weirlog.metadata.QuorumConfig;
+import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.VoterHistory;
+import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.MetadataFilesException;
 import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.metadata.ratis.RaftLogFile;
@@ -18,7 +26,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -85,6 +97,66 @@ class SoleVoterTest {
             assertInstanceOf(MetadataReply.TopicCreated.class, cluster.propose(Commands.create("later", 1, 1)));
             cluster.start(1);
             cluster.awaitSameState();
+        }
+    }
+
+    /// No node compares histories here, so only the Raft port protects the survivor.
+    @Test
+    @Tag("long")
+    void aFormerMajorityNeitherDeposesNorOverwritesTheSurvivor() throws Exception {
+        try (var cluster = new QuorumCluster(directory, 3, QuorumClusterTest.SMALL).startAll(1, 2, 3)) {
+            cluster.propose(Commands.register(1));
+            cluster.awaitSameState();
+            cluster.stop(3);
+            for (int id : List.of(1, 2, 1, 2)) {
+                cluster.stop(id);
+                cluster.start(id);
+                cluster.propose(Commands.register(1));
+            }
+            var former = cluster.node(cluster.active());
+            SoleVoter.make(cluster.folder(3), false);
+            var survivor = cluster.start(3);
+            survivor.awaitReady(Duration.ofSeconds(20));
+            var role = assertInstanceOf(QuorumRole.Active.class, survivor.role());
+
+            // The former leader reconnects to a silent voter within this time.
+            QuorumCluster.await("ten seconds without an answer", () -> {
+                assertEquals(role, survivor.role());
+                return Stream.of(1, 2)
+                        .flatMap(id -> cluster.node(id).describe().voter(new BrokerId(3)).stream())
+                        .flatMap(voter -> voter.progress().stream())
+                        .anyMatch(progress -> progress.lastContact().toSeconds() >= 10);
+            });
+
+            assertTrue(VoterHistory.isLeapApart(former.describe().term(), role.term()));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void snapshotsAndReplaysAgreeAcrossSkippedIndexes() throws Exception {
+        try (var cluster = new QuorumCluster(directory, 1, QuorumClusterTest.SMALL).startAll(1)) {
+            cluster.propose(Commands.register(1));
+            cluster.propose(new MetadataCommand.FinalizeFeatureLevel(
+                    new RequestId(UUID.randomUUID()), Feature.HISTORY.since()));
+            for (int joiner = 2; joiner <= 3; joiner++) {
+                cluster.stop(1);
+                cluster.stop(2);
+                assertTrue(SoleVoter.make(cluster.folder(1), false).recovers());
+                cluster.start(1);
+                for (int i = 0; i < 130; i++) {
+                    cluster.propose(Commands.create("topic-" + joiner + "-" + i, 1, 1));
+                }
+                cluster.startToJoin(joiner);
+                assertInstanceOf(MembershipResult.Done.class, cluster.add(joiner));
+                cluster.awaitSameState();
+                var state = cluster.node(joiner).feed().image().state();
+                assertTrue(state.index() > state.logIndex());
+                var files = MetadataFiles.open(cluster.folder(joiner));
+                assertEquals(
+                        SnapshotCodec.hash(state),
+                        files.replay(OptionalLong.of(state.logIndex())).hash());
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weirlog.metadata.ratis;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataState;
@@ -8,6 +9,11 @@ import java.util.concurrent.CompletableFuture;
 /// Listens for nothing but the member's becoming active.
 final class QuietListener implements NodeListener {
     final CompletableFuture<Boolean> active = new CompletableFuture<>();
+
+    @Override
+    public boolean isApart(BrokerId voter) {
+        return false;
+    }
 
     @Override
     public void storageReady() {}

@@ -16,8 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "force-single",
         description = {
             "Make one controller the only voter, after the majority is permanently lost.",
-            "Changes that only the others had are lost. Never start them again with their old metadata directories:"
-                    + " they could form a second cluster."
+            "Changes that only the others had are lost. If the others return, they set their metadata aside."
         })
 final class MetadataForceSingleCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = "The data directory of a stopped controller.")
@@ -37,8 +36,13 @@ final class MetadataForceSingleCommand extends OutputCommand {
     private String text(SoleVoter.Result result) {
         return result.former().size() == 1
                 ? "node %s is the only controller already".formatted(result.voter())
-                : "node %s %s the only controller, in place of %s, with the metadata up to entry %d"
-                        .formatted(result.voter(), dryRun ? "would be" : "is", result.former(), result.index());
+                : "node %s %s the only controller, in place of %s, with the metadata up to entry %d of term %d"
+                        .formatted(
+                                result.voter(),
+                                dryRun ? "would be" : "is",
+                                result.former(),
+                                result.index(),
+                                result.term());
     }
 
     private static JsonObject json(SoleVoter.Result result) {
@@ -46,6 +50,7 @@ final class MetadataForceSingleCommand extends OutputCommand {
         json.addProperty("controller", result.voter().value());
         json.add("former_controllers", Json.ids(result.former()));
         json.addProperty("metadata_index", result.index());
+        json.addProperty("term", result.term());
         json.addProperty("opens_recovery", result.recovers());
         return json;
     }

@@ -205,6 +205,13 @@ public final class Controllers implements MetadataListener {
         return all;
     }
 
+    /// As [#addresses], but with the configured controllers that the metadata do not name.
+    public synchronized Map<BrokerId, Endpoint> allAddresses() {
+        var all = new TreeMap<>(registered);
+        all.putAll(configured);
+        return all;
+    }
+
     public synchronized Endpoint address(BrokerId controller) {
         return find(controller)
                 .orElseThrow(() -> new IllegalStateException("node " + controller + " is no longer a controller"));

@@ -112,7 +112,9 @@ record BrokerRegistration(
             try {
                 return client.propose(command).join();
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof MetadataUnavailableException unavailable) || !config.joinsOthers()) {
+                if (!(e.getCause() instanceof MetadataUnavailableException unavailable)
+                        || !config.joinsOthers()
+                        || stopping.getCount() == 0) {
                     throw new NodeStartException("the broker could not register: " + e.getCause(), e);
                 }
                 LOG.warn("waiting to register: {}", unavailable.getMessage());

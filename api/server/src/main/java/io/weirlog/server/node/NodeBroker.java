@@ -154,6 +154,8 @@ final class NodeBroker implements AutoCloseable {
     ///
     /// @param internal where other nodes reach this one
     void start(Endpoint internal) throws NodeStartException {
+        // The start would wait for ever for metadata that no longer arrive.
+        var _ = metadata.failure().thenAccept(failure::complete).thenRun(stopping::countDown);
         try {
             new QuorumIdentityCheck(config, metadata.feed(), services.recovery, devices.ids(), stopping).await();
             // Before any partition is opened: a new life of the broker gives its partitions new leader epochs.

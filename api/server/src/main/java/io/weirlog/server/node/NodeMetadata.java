@@ -32,6 +32,7 @@ import io.weirlog.server.controller.MetadataBarrier;
 import io.weirlog.server.controller.ProposalRouter;
 import io.weirlog.server.controller.ReadYourWritesClient;
 import io.weirlog.server.controller.RemoteFeed;
+import io.weirlog.server.controller.VoterCalls;
 import io.weirlog.server.grpc.admin.QuorumApi;
 import io.weirlog.server.http.Readiness;
 import io.weirlog.server.metrics.ClusterMeters;
@@ -55,10 +56,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -112,8 +115,9 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         this.identity = identity;
         this.tls = tls;
         startsEmpty = !Files.exists(directory.resolve("raft"));
+        Set<BrokerId> apart = ConcurrentHashMap.newKeySet();
         quorum = new QuorumStart(config, identity, tls, directory, executor)
-                .start(meters)
+                .start(meters, apart)
                 .map(resources::opened);
         disks = resources.opened(new DiskWatchdog(config.cluster().liveness().diskTimeoutMillis(), meters));
         connections = resources.opened(new NodeConnections(tls, executor));
@@ -171,8 +175,22 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             var _ = quorum.get().removed().thenRunAsync(() -> followOthers(quorum.get(), feeds), executor);
             services.add(
                     new ControllerApi(identity, controllers, controller, router, feeds, quorum.get()::newestIndex));
+            compareHistories(quorum.get(), apart);
             // What another node has passed on is not passed on again.
             services.add(new QuorumApi(config.nodeId(), quorum, feed::image, client, Optional::empty)::definition);
+        }
+    }
+
+    private void compareHistories(MetadataQuorum own, Set<BrokerId> apart) {
+        var calls = new VoterCalls(identity, connections);
+        services.add(() -> calls.definition(own));
+        resources.opened(new HistoryWatch(own, controllers, calls, apart));
+    }
+
+    private void checkNotFailed() throws NodeStartException {
+        if (failure().isDone()) {
+            var cause = failure().join();
+            throw new NodeStartException("the metadata quorum's member has failed: " + cause.getMessage(), cause);
         }
     }
 
@@ -237,9 +255,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 }
                 return;
             } catch (MetadataUnavailableException e) {
-                if (alone
-                        || quorum.get().failure().isDone()
-                        || Thread.currentThread().isInterrupted()) {
+                checkNotFailed();
+                if (alone || Thread.currentThread().isInterrupted()) {
                     throw new NodeStartException("the metadata quorum did not become ready: " + e.getMessage(), e);
                 }
                 if (joins && listed) {
@@ -294,6 +311,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 if (!(e.getCause() instanceof MetadataUnavailableException unavailable) || !config.joinsOthers()) {
                     throw new NodeStartException("the controller could not register: " + e.getCause(), e);
                 }
+                checkNotFailed();
                 LOG.warn("waiting to register as a controller: {}", unavailable.getMessage());
             }
         }

@@ -1,23 +1,27 @@
 package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.PreviousVoterState;
 import io.weirlog.metadata.QuorumConfig;
 import io.weirlog.metadata.QuorumStartException;
+import io.weirlog.metadata.codec.AtomicFile;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.quorum.MetadataQuorum;
+import io.weirlog.metadata.quorum.VoterMark;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
+import io.weirlog.server.controller.VoterCalls;
+import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +32,11 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     private static final Logger LOG = LoggerFactory.getLogger(QuorumStart.class);
 
     /// @param meters where to tell how the metadata are doing
-    Optional<MetadataQuorum> start(MeterRegistry meters) throws NodeStartException {
+    /// @param apart gets the voters with another history, whose messages the member refuses; thread-safe
+    Optional<MetadataQuorum> start(MeterRegistry meters, Set<BrokerId> apart) throws NodeStartException {
+        if (formerState() == PreviousVoterState.VOTER) {
+            compareHistories(apart);
+        }
         var former = formerState();
         if (!config.is(Role.CONTROLLER)) {
             if (former == PreviousVoterState.VOTER) {
@@ -38,7 +46,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
                         + " (if weirlog controller list does not show it, move that directory away instead)");
             }
             if (former == PreviousVoterState.REMOVED || former == PreviousVoterState.NEVER_ADDED) {
-                putAside();
+                LOG.info("this node is no controller: its metadata directory was moved to {}", putAside());
             }
             return Optional.empty();
         }
@@ -47,7 +55,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
                 || !config.isFounderOfSeveral()
                 || new QuorumBootstrap(config, tls, executor).awaitForms();
         try {
-            var quorum = MetadataQuorum.start(quorumConfig(forms ? founders : others()), meters);
+            var quorum = MetadataQuorum.start(quorumConfig(forms ? founders : others()), meters, apart::contains);
             try {
                 checkPort(quorum);
                 return Optional.of(quorum);
@@ -57,6 +65,31 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
             }
         } catch (QuorumStartException e) {
             throw new NodeStartException("the metadata quorum cannot start: " + e.getMessage(), e);
+        }
+    }
+
+    private void compareHistories(Set<BrokerId> apart) throws NodeStartException {
+        try (var connections = new NodeConnections(tls, executor)) {
+            var voter = new ReturningVoter(new VoterCalls(identity, connections), directory, others());
+            if (!VoterMark.SUPERSEDED.isIn(directory)) {
+                apart.addAll(voter.compare());
+            }
+            if (VoterMark.SUPERSEDED.isIn(directory)) {
+                if (others().isEmpty()) {
+                    throw new NodeStartException("the cluster has continued without the metadata in " + directory
+                            + ": name its controllers in controller.quorum, so that this node can join them");
+                }
+                voter.leave();
+                LOG.warn(
+                        "the cluster has continued without this controller's history: its metadata directory was moved"
+                                + " to {}, and the node joins with its partitions (M5)",
+                        putAside());
+            }
+        } catch (IOException e) {
+            throw new NodeStartException("cannot write to the metadata directory " + directory + ": " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeStartException("interrupted while waiting for the other controllers", e);
         }
     }
 
@@ -70,15 +103,15 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
 
     /// What a removed controller knew is of the past. Out of the way, it does not keep the node from joining once
     /// its roles say again that it is one.
-    private void putAside() throws NodeStartException {
+    private Path putAside() throws NodeStartException {
         try {
             for (int number = 1; ; number++) {
                 var aside = directory.resolveSibling(directory.getFileName() + ".removed" + number);
                 if (!Files.exists(aside)) {
                     Files.move(directory, aside);
                     Files.createDirectory(directory);
-                    LOG.info("this node is no controller: its metadata directory was moved to {}", aside);
-                    return;
+                    AtomicFile.syncDirectory(directory.toAbsolutePath().resolveSibling(""));
+                    return aside;
                 }
             }
         } catch (IOException e) {
@@ -95,7 +128,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     private QuorumConfig quorumConfig(List<NodeConfig.Controller> founders) {
         return new QuorumConfig(
                 directory,
-                UUID.nameUUIDFromBytes(identity.clusterId().getBytes(StandardCharsets.UTF_8)),
+                QuorumConfig.idOfCluster(identity.clusterId()),
                 config.nodeId(),
                 founders.stream()
                         .map(one -> new QuorumConfig.Voter(one.id(), new Endpoint(one.host(), one.raftPort())))

@@ -1,0 +1,103 @@
+package io.weirlog.server.node;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.QuorumDescription;
+import io.weirlog.metadata.QuorumRole;
+import io.weirlog.metadata.VoterHistory;
+import io.weirlog.metadata.quorum.MetadataQuorum;
+import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.controller.Controllers;
+import io.weirlog.server.controller.VoterCalls;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compares a running voter's history with those of the other controllers, and stops the voter if the cluster has
+/// continued without it. A healthy quorum makes one call per follower and term.
+final class HistoryWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
+
+    /// A starting voter waits at least a second for its first election, so the comparison usually comes first.
+    private static final Duration INTERVAL = Duration.ofMillis(400);
+
+    private final MetadataQuorum quorum;
+    private final Controllers controllers;
+    private final VoterCalls calls;
+    private final Set<BrokerId> apart;
+    private final Set<BrokerId> asked = ConcurrentHashMap.newKeySet();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("voter-histories").factory());
+
+    /// The last term whose leader has been compared.
+    private volatile long comparedTerm;
+
+    /// @param apart the voters with another history, which this class keeps up to date; thread-safe
+    HistoryWatch(MetadataQuorum quorum, Controllers controllers, VoterCalls calls, Set<BrokerId> apart) {
+        this.quorum = quorum;
+        this.controllers = controllers;
+        this.calls = calls;
+        this.apart = apart;
+        var _ = Scheduler.every(INTERVAL, timer, "voter-histories", this::look);
+    }
+
+    private synchronized void look() {
+        var role = quorum.role();
+        if (timer.isShutdown() || quorum.failure().isDone() || role instanceof QuorumRole.NotVoter) {
+            return;
+        }
+        var seen = quorum.describe();
+        controllers.allAddresses().forEach((id, address) -> {
+            if (!id.equals(seen.self()) && (apart.contains(id) || isInDoubt(id, role, seen)) && asked.add(id)) {
+                var own = quorum.history(false);
+                if (own.voters().contains(id)) {
+                    calls.connections().retryNow(address);
+                }
+                var _ = calls.ask(id, address)
+                        .thenAccept(answer -> compare(own, id, answer))
+                        .whenComplete((_, _) -> asked.remove(id));
+            }
+        });
+    }
+
+    private boolean isInDoubt(BrokerId id, QuorumRole role, QuorumDescription seen) {
+        return switch (role) {
+            case QuorumRole.Active _ ->
+                seen.voter(id)
+                        .map(voter -> !voter.isInSync())
+                        .orElseGet(() -> quorum.feed().image().controller(id).isPresent());
+            case QuorumRole.Following(var leader) -> leader.equals(id) && seen.term() != comparedTerm;
+            case QuorumRole.Searching(), QuorumRole.NotVoter() -> true;
+        };
+    }
+
+    private synchronized void compare(VoterHistory own, BrokerId id, Optional<VoterHistory> answer) {
+        if (timer.isShutdown()) {
+            return;
+        }
+        var verdict = answer.map(own::against).orElse(VoterHistory.Verdict.SAME);
+        if (verdict == VoterHistory.Verdict.SAME) {
+            apart.remove(id);
+            if (answer.map(VoterHistory::confirmed).orElse(true)
+                    && quorum.role().equals(new QuorumRole.Following(id))) {
+                comparedTerm = own.term();
+            }
+        } else if (apart.add(id)) {
+            LOG.warn("controller {} has another history of the metadata: its Raft messages are refused (M5)", id);
+        }
+        if (verdict == VoterHistory.Verdict.SUPERSEDED) {
+            timer.shutdown();
+            quorum.supersede("the metadata went back: controller " + id + " has continued without this one's history."
+                    + " Start this node again: it sets its metadata aside, and joins with its partitions (M5)");
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        timer.shutdown();
+    }
+}

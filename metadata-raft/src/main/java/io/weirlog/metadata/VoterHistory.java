@@ -1,0 +1,72 @@
+package io.weirlog.metadata;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.HistoryPosition;
+import java.util.List;
+
+/// The history that one voter has committed. Raft assumes that all voters share one, and would mix two (M5).
+///
+/// `force-single` makes the Raft term leap further than elections ever move it. So each Raft message shows whether its
+/// sender has taken part, at every feature level. Older copies of voters differ only in their eras.
+///
+/// @param index of the metadata
+/// @param confirmed whether the voter is active, and a majority has just confirmed that it lacks nothing
+public record VoterHistory(
+        BrokerId id, long term, List<BrokerId> voters, History history, long index, boolean confirmed) {
+    /// Terms stay below 2^53 until 2090, so that JavaScript and metrics show them exactly.
+    private static final long TERMS_PER_LEAP = 4_000_000;
+
+    private static final long FIRST_SECOND = 1_577_836_800;
+
+    public VoterHistory {
+        voters = List.copyOf(voters);
+    }
+
+    public enum Verdict {
+        /// One history continues the other, as far as both are known.
+        SAME,
+        /// The two voters must exchange no Raft messages.
+        APART,
+        /// The cluster has continued with the other history, so this voter must give up its own.
+        SUPERSEDED
+    }
+
+    /// Returns the term after `force-single`. The clocks order two runs that do not know of each other.
+    public static long termAfterLeap(long term, long nowMillis) {
+        return TERMS_PER_LEAP * Math.max(term / TERMS_PER_LEAP + 1, nowMillis / 1_000 - FIRST_SECOND);
+    }
+
+    /// A joining voter has term 0, and takes that of its first leader.
+    public static boolean isLeapApart(long ownTerm, long otherTerm) {
+        return ownTerm > 0 && Math.abs(ownTerm - otherTerm) >= TERMS_PER_LEAP / 2;
+    }
+
+    /// @param other must have been asked after this history was read, or it could merely lag
+    public Verdict against(VoterHistory other) {
+        if (other.term > 0 && isLeapApart(term, other.term)) {
+            return other.term > term ? Verdict.SUPERSEDED : Verdict.APART;
+        }
+        var relation = relationIn(other);
+        if (other.confirmed && !relation.isPast()) {
+            return other.voters.contains(id) || wasForcedJustBefore(other) ? Verdict.SUPERSEDED : Verdict.APART;
+        }
+        return relation == History.Relation.DIVERGED || other.relationIn(this) == History.Relation.DIVERGED
+                ? Verdict.APART
+                : Verdict.SAME;
+    }
+
+    /// Two runs of `force-single` within one second give the same term.
+    private boolean wasForcedJustBefore(VoterHistory other) {
+        return term >= TERMS_PER_LEAP && !voters.contains(other.id) && other.history.supersedes(history);
+    }
+
+    private History.Relation relationIn(VoterHistory other) {
+        if (history.eras().isEmpty()) {
+            return History.Relation.CONTAINED;
+        }
+        var position =
+                new HistoryPosition(history.origin(), history.eras().getLast().id(), index);
+        return other.history.relationTo(position, other.index);
+    }
+}
