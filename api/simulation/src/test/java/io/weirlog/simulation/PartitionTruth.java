@@ -25,6 +25,8 @@ final class PartitionTruth {
     /// Of the last leader whose end nobody saw: its log failed, or its broker let the partition go. In the same
     /// event its watermark may have risen, and then only its followers tell.
     int silencedEpoch = -1;
+    /// The number of the last node whose life ended while it led.
+    int diedLeading;
 
     /// From now on two histories may write the partition, and only [RecoveryOracle] judges their leaders.
     void fork() {

@@ -140,7 +140,12 @@ final class ReplicaOracle {
     }
 
     void gone(SimLife life) {
-        cluster.partitionIds().forEach(id -> seen.remove(new Copy(life, id)));
+        for (var id : cluster.partitionIds()) {
+            var last = seen.remove(new Copy(life, id));
+            if (last != null && last.view instanceof PartitionView.Leading) {
+                truth(id).diedLeading = life.number();
+            }
+        }
     }
 
     void uncleanElection(TopicPartition id, LeaderEpoch epoch) {
@@ -362,7 +367,12 @@ final class ReplicaOracle {
         if (truth.uncleanEpoch >= 0) {
             return;
         }
-        if (truth.silencedEpoch == view.epoch().value()
+        // A leader can commit, delete and crash in one event. The start of its log is its next life's watermark.
+        var deletedUnseen = truth.diedLeading == copy.life().number()
+                && former instanceof PartitionView.Opening
+                && end.equals(view.log().logStartOffset());
+        if (deletedUnseen
+                || truth.silencedEpoch == view.epoch().value()
                 || (end.value() > truth.committed.size() && hasLedMeanwhile(copy, former, view))) {
             commit(copy, view.log(), truth, end.value());
         }

@@ -216,6 +216,9 @@ final class SimLosses implements Activity {
                     : new StoredLog(disk, directory).shortenBefore(saved.get().value(), random);
         } else if (replica.end().isBefore(saved.get())) {
             replace(disk, replica, copy.disk());
+            // The journal may extend the older log up to its saved watermark. Then only the controller notices.
+            cluster.comparisons.expectShort(
+                    new SimReplica(cluster, copy.node(), replica.id(), String.valueOf(directory.getFileName())));
             done = Optional.of(directory + " is back at offset " + replica.end());
         }
         done.ifPresent(_ -> harmed.add(new Harmed(copy.node(), replica, before)));
