@@ -76,25 +76,31 @@ final class RecoveryOracle {
         }
     }
 
-    /// Notes the acknowledged records that the disks still hold, just before the metadata go back to a position.
-    void fork(int position, Set<SimNode> restored) {
+    /// Notes the acknowledged records that the disks still hold, just before the metadata go back.
+    void fork(SimRollback.Copy copy) {
         for (var id : cluster.partitionIds()) {
             var held = new HashSet<Acknowledged>();
-            for (var node : cluster.nodes()) {
-                var replica = new SimReplica(cluster, node, id, ClusterSim.TOPIC_NAME + "-" + id.partition());
-                var state = restored.contains(node) ? cluster.metadata.at(position) : cluster.metadata.latest();
-                // A removed replica may rightly be deleted at any moment.
-                if (MetadataImage.of(state).partition(id).stream()
-                        .anyMatch(image -> image.settledReplicas().contains(node.id()))) {
-                    replica.directory().ifPresent(directory -> read(node, id, directory, held));
-                }
-            }
+            cluster.nodes().forEach(node -> held.addAll(heldBy(node, id, copy)));
             cluster.oracle.truth(id).acknowledged.entrySet().stream()
                     .map(each -> new Acknowledged(id.partition(), each.getValue(), each.getKey()))
                     .filter(held::contains)
                     .forEach(owed::add);
             cluster.oracle.truth(id).fork();
         }
+    }
+
+    /// A broker may rightly delete a removed replica, and cut the records that were uncommitted in its older copy.
+    private Set<Acknowledged> heldBy(SimNode node, TopicPartition id, SimRollback.Copy copy) {
+        var isRestored = copy.disks().containsKey(node);
+        var state = isRestored ? cluster.metadata.at(copy.position()) : cluster.metadata.latest();
+        var held = new HashSet<Acknowledged>();
+        MetadataImage.of(state)
+                .partition(id)
+                .filter(image -> image.settledReplicas().contains(node.id()))
+                .flatMap(_ -> new SimReplica(cluster, node, id, ClusterSim.TOPIC_NAME + "-" + id.partition()).directory())
+                .ifPresent(directory -> read(node, id, directory, held));
+        held.removeIf(each -> isRestored && each.offset() >= copy.committed().getOrDefault(id, 0L));
+        return held;
     }
 
     void acknowledged(TopicPartition id, SimProducers.Batch batch, long first) {

@@ -1,5 +1,7 @@
 package io.weirlog.simulation;
 
+import java.util.HashMap;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
 import io.weirlog.metadata.MetadataImage;
@@ -33,7 +35,9 @@ final class SimRollback implements Activity {
     private final boolean forks;
 
     /// A snapshot of the metadata and of some brokers' disks, all at one moment.
-    private record Copy(int position, Map<SimNode, FaultyStorage> disks) {}
+    ///
+    /// @param committed the end of each partition at that moment
+    record Copy(int position, Map<SimNode, FaultyStorage> disks, Map<TopicPartition, Long> committed) {}
 
     SimRollback(ClusterSim cluster) {
         this.cluster = cluster;
@@ -55,7 +59,8 @@ final class SimRollback implements Activity {
         }
         var nodes = new ArrayList<>(cluster.nodes());
         Collections.shuffle(nodes, random);
-        var copy = new Copy(metadata.length() - 1, new LinkedHashMap<>());
+        var copy = new Copy(metadata.length() - 1, new LinkedHashMap<>(), new HashMap<>());
+        cluster.partitionIds().forEach(id -> copy.committed().put(id, cluster.oracle.committedEnd(id)));
         for (var node : nodes.subList(0, forks ? random.nextInt(nodes.size()) : 0)) {
             copy.disks().put(node, node.disk().recoverAs(LossMode.ALL_KEPT, random.nextLong()));
         }
@@ -80,7 +85,7 @@ final class SimRollback implements Activity {
             node.putBack(disk);
         });
         if (forks) {
-            cluster.oracle.recovery.fork(copy.position(), copy.disks().keySet());
+            cluster.oracle.recovery.fork(copy);
         }
         HistoryRequest first = isForced
                 ? new HistoryRequest.Open(Optional.empty(), cluster.clients.wallMillis())

@@ -44,7 +44,8 @@ sealed interface Node {
         private static final int SECTOR_BYTES = 512;
         /// A mapping must go on showing the file's bytes, so memory for a mapped file is never moved.
         private static final int GROWTH_WHILE_MAPPED = 16;
-        private static final long MAPPED_BYTES_MIN = 1024;
+        /// An index of any size may grow to one page at once.
+        private static final long MAPPED_BYTES_MIN = 4096;
 
         private final Arena arena;
         private final List<Change.OfContent> pending = new ArrayList<>();
