@@ -97,7 +97,8 @@ final class RecoveryOracle {
         MetadataImage.of(state)
                 .partition(id)
                 .filter(image -> image.settledReplicas().contains(node.id()))
-                .flatMap(_ -> new SimReplica(cluster, node, id, ClusterSim.TOPIC_NAME + "-" + id.partition()).directory())
+                .flatMap(_ ->
+                        new SimReplica(cluster, node, id, ClusterSim.TOPIC_NAME + "-" + id.partition()).directory())
                 .ifPresent(directory -> read(node, id, directory, held));
         held.removeIf(each -> isRestored && each.offset() >= copy.committed().getOrDefault(id, 0L));
         return held;

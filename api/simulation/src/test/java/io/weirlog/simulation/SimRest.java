@@ -44,19 +44,23 @@ final class SimRest {
     /// An operator is needed after a failed write, a journal's replay on a full disk, or a loss in the last complete
     /// replica. Brokers repair all else.
     private boolean needsOperator(SimNode node) {
-        return (cluster.plan.has(Fault.FAILING_DISK) && hasFailedDisk(node))
+        return (cluster.plan.has(Fault.FAILING_DISK) && failures(node).findAny().isPresent())
+                || (mayLoseDirectories() && hasOfflineDirectory(node))
                 || failures(node)
                         .anyMatch(why -> why.contains("journal cannot be replayed") && why.contains("No space"))
                 || cluster.losses.needsRemedy(node)
                 || cluster.damage.needsRemedy(node);
     }
 
-    private boolean hasFailedDisk(SimNode node) {
-        // A data directory without replicas can fail too.
-        return failures(node).findAny().isPresent()
-                || node.life().filter(SimLife::isOpen).stream()
-                        .flatMap(life -> life.partitions().disks().dataDirectories().values().stream())
-                        .anyMatch(Optional::isPresent);
+    /// A read error fails a data directory only while a broker lists its logs for a recovery.
+    private boolean mayLoseDirectories() {
+        return plan.has(Fault.FAILING_DISK) || (plan.has(Fault.READ_ERRORS) && plan.rollsBack());
+    }
+
+    private static boolean hasOfflineDirectory(SimNode node) {
+        return node.life().filter(SimLife::isOpen).stream()
+                .flatMap(life -> life.partitions().disks().dataDirectories().values().stream())
+                .anyMatch(Optional::isPresent);
     }
 
     private Stream<String> failures(SimNode node) {

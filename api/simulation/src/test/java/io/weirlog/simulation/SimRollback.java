@@ -1,6 +1,5 @@
 package io.weirlog.simulation;
 
-import java.util.HashMap;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
@@ -16,6 +15,7 @@ import io.weirlog.v1.InitProducerRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
