@@ -42,7 +42,9 @@ class EachProcedureTest {
             "disks.md#a-disk-fills-up", // DiskFullTest
             "operations.md#without-controllers"); // ControllersAwayTest
 
-    private static final Set<String> WITHOUT_DRILL = Set.of("controllers.md#when-most-controllers-are-lost-for-good");
+    /// `LostMetadataTest` of `deploy` runs every command of these sections.
+    private static final Set<String> ON_PROCESSES = Set.of(
+            "controllers.md#when-most-controllers-are-lost-for-good", "controllers.md#when-lost-controllers-return");
 
     @Test
     void hasADrill() throws Exception {
@@ -57,7 +59,7 @@ class EachProcedureTest {
         for (var page : PAGES) {
             Section.allOf(page).forEach(section -> links.add(section.link()));
         }
-        Stream.of(NO_RECOVERY, NO_PROCEDURE, WITHOUT_DRILL)
+        Stream.of(NO_RECOVERY, NO_PROCEDURE, ON_PROCESSES)
                 .flatMap(Set::stream)
                 .forEach(link -> assertTrue(links.remove(link), "the manual has no section " + link));
 

@@ -1,0 +1,270 @@
+package io.weirlog.deploy.cluster;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.RecoveryDescription;
+import io.weirlog.client.TransactionOptions;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.TopicId;
+import io.weirlog.deploy.Networks;
+import io.weirlog.deploy.Repository;
+import io.weirlog.deploy.Run;
+import io.weirlog.record.RecordBatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The metadata of real processes go back, and the nodes of the lost history return unasked.
+@Tag("long")
+@Timeout(600)
+class LostMetadataTest {
+    private static final int OLD_PRODUCERS = 20;
+    private static final int NEW_PRODUCERS = 1_000;
+    private static final String STEADY = "steady";
+
+    @TempDir
+    private Path folder;
+
+    private ServerProcesses servers;
+    private final Set<Integer> launched = new TreeSet<>();
+
+    @RegisterExtension
+    final TestExecutionExceptionHandler printLogs = (_, failure) -> {
+        launched.forEach(
+                id -> System.out.println("node " + id + ":\n" + servers.run(id).output()));
+        throw failure;
+    };
+
+    @BeforeEach
+    void prepare() throws Exception {
+        var network = "127.91." + Networks.claim() + ".";
+        var settings =
+                List.of("http.port=off", "broker.session.timeout.ms=8000", "controller.election.timeout.ms=1500");
+        servers = new ServerProcesses(folder, 3, id -> network + id, _ -> List.of(), settings);
+    }
+
+    @AfterEach
+    void stop() {
+        servers.close();
+    }
+
+    /// Nodes 1 to 3 are controllers, and 1, 4 and 5 are brokers. The survivor has missed every producer and move.
+    @Test
+    void theManualsForceSingleLosesNoRecordAndRepeatsNoId() throws Exception {
+        start(this::launchOfFive, 1, 2, 3, 4, 5);
+        var brokers = List.of(servers.address(4), servers.address(5));
+        try (var client = WeirlogClient.builder().bootstrap(brokers).build();
+                var load = new SteadyLoad(STEADY, 1, brokers, 10)) {
+            var topics = new NumberedTopics(client);
+            var ids = new ArrayList<TopicId>();
+            Stream.of("moved", "moving").forEach(topic -> ids.add(topics.create(topic, 4)));
+            Stream.of("ids", "epochs", "open", STEADY).forEach(topic -> ids.add(topics.create(topic, 4, 5, 1)));
+            kill(3);
+            load.start();
+            ids.addAll(List.of(topics.create("unknown", 5), topics.create("away", 1)));
+            writeLostHistory(topics);
+            var lostEpoch = topics.partition("epochs").leaderEpoch();
+
+            var options = TransactionOptions.builder("open").timeout(Duration.ofMinutes(10));
+            try (var reader = topics.consumer(STEADY);
+                    var producer = client.transactions(options.build())) {
+                var read = new ArrayList<>(NumberedTopics.read(reader, 1));
+                producer.run(transaction -> {
+                    transaction.send("open", "0");
+                    await(() -> topics.partition("open").highWatermark().orElse(0) == 1);
+                    assertFalse(client.reassignments().ongoing().isEmpty(), "a move is in progress");
+                    kill(1, 2, 4, 5);
+                    followTheManual(client);
+                    transaction.send("open", "1");
+                });
+
+                Stream.of("moved", "moving", "unknown", "epochs").forEach(topic -> topics.assertContinues(topic, 20));
+                IntStream.range(OLD_PRODUCERS, OLD_PRODUCERS + NEW_PRODUCERS)
+                        .forEach(n -> topics.write("ids", n, n + 1));
+                IntStream.range(0, 5).forEach(n -> ids.add(topics.create("new-" + n, 4)));
+                assertNothingRepeats(ids, lostEpoch);
+
+                start(this::launchOfFive, 1, 2);
+                assertRejoined(client, 1, 2);
+                topics.assertContinues("away", 20);
+                topics.assertContinues("open", 2);
+                topics.assertContinues("ids", OLD_PRODUCERS + NEW_PRODUCERS);
+                var acknowledged = new TreeMap<>(load.finish().getOrDefault(new PartitionRef(STEADY, 0), Map.of()));
+                read.addAll(NumberedTopics.read(reader, acknowledged.size() - read.size()));
+                assertEquals(List.copyOf(acknowledged.values()), read);
+            }
+            end(client, STEADY);
+        }
+    }
+
+    private static void writeLostHistory(NumberedTopics topics) {
+        IntStream.range(0, OLD_PRODUCERS).forEach(n -> topics.write("ids", n, n + 1));
+        Stream.of("moved", "unknown", "away").forEach(topic -> topics.write(topic, 0, 20));
+        topics.place("moved", 5);
+        for (var change = 0; change < 4; change++) {
+            topics.place("epochs", 5 - change % 2, 4 + change % 2, 1);
+            topics.write("epochs", 5 * change, 5 * change + 5);
+        }
+        topics.write("moving", 0, 20, " ".repeat(100_000));
+        topics.client().settings().set(Map.of("reassignment.bytes.per.second", "1KiB"));
+        topics.startMove("moving", 5);
+    }
+
+    private void followTheManual(WeirlogClient client) throws Exception {
+        var page = Repository.ROOT.resolve("docs/controllers.md");
+        for (var line : Repository.shellCommands(page, "## When most controllers are lost for good")) {
+            var command = line.contains("weirlog-data")
+                    ? line.replace("weirlog-data", servers.dataDir(3).toString())
+                    : line + " -b " + servers.address(4);
+            if (line.endsWith("recovery continue")) {
+                await(
+                        "broker 1 is missed",
+                        () -> client.admin()
+                                .describeCluster()
+                                .brokers()
+                                .getFirst()
+                                .fenced());
+            }
+            try (var run = Run.shell("./" + command, Repository.ROOT).input("yes\n")) {
+                System.out.println("$ " + line + "\n" + String.join("\n", run.success()));
+            }
+            if (line.endsWith("force-single weirlog-data")) {
+                start(this::launchOfFive, 3, 4, 5);
+            }
+        }
+    }
+
+    private void assertNothingRepeats(List<TopicId> topics, int lostEpoch) throws IOException {
+        var stored = batches(4, "ids-0");
+        var producers = stored.stream().map(RecordBatch::producerId).distinct().count();
+        var epochs = batches(4, "epochs-0").stream()
+                .map(RecordBatch::leaderEpoch)
+                .distinct()
+                .toList();
+        System.out.printf(
+                "%d old and %d new producers: %d records stored, %d producer ids; %d topics, %d ids; leader epochs %s%n",
+                OLD_PRODUCERS,
+                NEW_PRODUCERS,
+                stored.size(),
+                producers,
+                topics.size(),
+                Set.copyOf(topics).size(),
+                epochs);
+        assertEquals(OLD_PRODUCERS + NEW_PRODUCERS, stored.size());
+        assertEquals(stored.size(), producers);
+        assertEquals(topics.size(), Set.copyOf(topics).size());
+        assertTrue(epochs.getLast() > lostEpoch, epochs::toString);
+    }
+
+    @Test
+    void aMajorityWithAnOlderCopyKeepsBothHistories() throws Exception {
+        start(servers::launch, 1, 2, 3);
+        try (var client = WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+            var topics = new NumberedTopics(client);
+            for (var topic : List.of("both", "lost")) {
+                topics.create(topic, 1, 2, 3);
+                topics.write(topic, 0, 30);
+            }
+            servers.pause(3);
+            Restarts.copy(servers.dataDir(3), folder.resolve("copy"));
+            servers.resume(3);
+            kill(2);
+            Stream.of("both", "lost").forEach(topic -> topics.write(topic, 30, 60));
+        }
+        kill(1, 3);
+        Restarts.delete(servers.dataDir(3));
+        Files.move(folder.resolve("copy"), servers.dataDir(3));
+        start(servers::launch, 2, 3);
+        try (var client = WeirlogClient.builder().bootstrap(servers.addresses()).build()) {
+            var topics = new NumberedTopics(client);
+            topics.write("both", 100, 130);
+
+            start(servers::launch, 1);
+
+            assertRejoined(client, 1);
+            await(
+                    () -> client.recoveries().describe().toString(),
+                    () -> client.recoveries().describe().stopped().stream()
+                            .map(RecoveryDescription.Stopped::reason)
+                            .toList()
+                            .equals(List.of(RecoveryDescription.Reason.CONFLICT)));
+            topics.assertContinues("lost", 60);
+            assertTrue(client.recoveries().choose(new PartitionRef("both", 0), new BrokerId(1)));
+            topics.assertContinues("both", 60);
+            end(client, "both");
+            assertEquals(60, batches(2, "both-0.stray").size());
+        }
+    }
+
+    private void assertRejoined(WeirlogClient client, Integer... returned) {
+        assertEquals(3, client.controllers().describe().controllers().size());
+        for (var id : launched) {
+            assertTrue(servers.run(id).isAlive(), "node " + id);
+            assertEquals(
+                    List.of(returned).contains(id),
+                    Files.exists(servers.dataDir(id).resolve("metadata.removed1")));
+        }
+    }
+
+    private static void end(WeirlogClient client, String topic) {
+        await(
+                topic + " in sync",
+                () -> new NumberedTopics(client)
+                                .partition(topic)
+                                .inSyncReplicas()
+                                .size()
+                        == 3);
+        await(
+                () -> client.recoveries().describe().toString(),
+                () -> client.recoveries().describe().stoppedCount() == 0);
+        assertTrue(client.recoveries().end());
+    }
+
+    private List<RecordBatch> batches(int broker, String log) throws IOException {
+        return new StoredLog(servers.dataDir(broker).resolve("partitions/" + log))
+                .batches(StoredLog.Age.ACTIVE).values().stream()
+                        .map(batch -> RecordBatch.of(batch.bytes()))
+                        .toList();
+    }
+
+    private Run launchOfFive(int id) {
+        return id == 1 ? servers.launch(id) : servers.launchApart(id, 1, 2, 3);
+    }
+
+    private void start(IntConsumer launch, Integer... ids) throws InterruptedException {
+        Stream.of(ids).forEach(launch::accept);
+        launched.addAll(List.of(ids));
+        for (var id : ids) {
+            servers.awaitReady(id);
+        }
+    }
+
+    private void kill(int... ids) throws InterruptedException {
+        for (var id : ids) {
+            servers.run(id).kill();
+        }
+    }
+}
