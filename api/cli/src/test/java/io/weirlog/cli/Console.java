@@ -1,8 +1,13 @@
 package io.weirlog.cli;
 
+import io.grpc.BindableService;
+import io.grpc.netty.NettyServerBuilder;
 import io.weirlog.cli.support.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,6 +26,19 @@ public record Console(int code, String out, String err) {
         var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         int code = Main.run(Streams.of(in, out, err, false), arguments);
         return new Console(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    /// Runs a command against a broker that has only this service.
+    public static Console runAgainst(BindableService broker, String line) throws IOException {
+        var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(broker)
+                .build()
+                .start();
+        try {
+            return run((line + " -b 127.0.0.1:" + server.getPort()).split(" ", -1));
+        } finally {
+            server.shutdownNow();
+        }
     }
 
     /// Returns the model of all commands and their options.

@@ -1,11 +1,10 @@
 package io.weirlog.cli;
 
+import static io.weirlog.cli.Console.runAgainst;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.grpc.BindableService;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
@@ -16,8 +15,6 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.HealthProblem;
 import io.weirlog.v1.HealthProblemKind;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,21 +49,10 @@ class NoticesTest {
         }
     }
 
-    private static Console run(BindableService broker, String line) throws IOException {
-        var server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(broker)
-                .build()
-                .start();
-        try {
-            return Console.run((line + " -b 127.0.0.1:" + server.getPort()).split(" ", -1));
-        } finally {
-            server.shutdownNow();
-        }
-    }
-
     @Test
     void anOpenBrokerIsHealthy() throws IOException {
-        assertEquals(new Console(0, "healthy\n", "notice: " + OPEN + "\n"), run(new OpenBroker(), "cluster health"));
+        assertEquals(
+                new Console(0, "healthy\n", "notice: " + OPEN + "\n"), runAgainst(new OpenBroker(), "cluster health"));
     }
 
     @Test
@@ -78,12 +64,12 @@ class NoticesTest {
                 .build();
         assertEquals(
                 new Console(1, "broker 2 is fenced\n", "notice: " + OPEN + "\n"),
-                run(new OpenBroker(fenced), "cluster health"));
+                runAgainst(new OpenBroker(fenced), "cluster health"));
     }
 
     @Test
     void jsonHasTheNoticeInAField() throws IOException {
-        var said = run(new OpenBroker(), "cluster health --output json");
+        var said = runAgainst(new OpenBroker(), "cluster health --output json");
         assertEquals(0, said.code());
         assertEquals("", said.err());
         assertEquals(
@@ -93,7 +79,7 @@ class NoticesTest {
 
     @Test
     void aRuleIsAddedAlthoughTopicsCannotBeListed() throws IOException {
-        var said = run(new RulesOnly(), "acl add ann --read orders");
+        var said = runAgainst(new RulesOnly(), "acl add ann --read orders");
         assertEquals(0, said.code(), said.err());
         assertEquals(List.of("ann may read topic orders"), said.lines());
         assertTrue(said.err().startsWith("notice: the rules were added, but not compared"), said.err());

@@ -124,6 +124,10 @@ public final class RecoveryCommand {
                         throw new CommandFailed("the recovery cannot end yet. " + text.next());
                     }
                     confirmation.require(streams(), text.findings() + "\n\nEnd the recovery?", "changed");
+                    // The metadata can go back again while the question waits.
+                    if (!client.recoveries().describe().cause().equals(recovery.cause())) {
+                        throw new CommandFailed("the recovery has changed meanwhile: see weirlog recovery status");
+                    }
                 }
                 boolean changed = recovery.open() && client.recoveries().end();
                 print(

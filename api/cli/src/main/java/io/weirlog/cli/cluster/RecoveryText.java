@@ -46,10 +46,10 @@ record RecoveryText(RecoveryDescription recovery) {
             return new Step("Start " + brokers(awaited) + ". If that is impossible", "weirlog recovery continue");
         }
         if (!stopped(Reason.CONFLICT).isEmpty()) {
+            var first = stopped(Reason.CONFLICT).getFirst().partition();
             return new Step(
                     "Choose a log for each conflict",
-                    "weirlog recovery choose "
-                            + stopped(Reason.CONFLICT).getFirst().partition() + " --broker ID");
+                    command("weirlog recovery choose", first.toString(), "--broker ID"));
         }
         if (!stopped(Reason.WAITING).isEmpty()) {
             return new Step("The logs are being compared. If that lasts", "weirlog explain cluster");
@@ -58,9 +58,14 @@ record RecoveryText(RecoveryDescription recovery) {
             var first = stopped(Reason.NO_LOG).getFirst().partition();
             return new Step(
                     "Start a broker that has the missing logs, or see how to go on without them",
-                    "weirlog explain partition " + first.topic() + " " + first.partition());
+                    command("weirlog explain partition", first.topic() + " " + first.partition(), ""));
         }
         return new Step("Repeat the lost changes, above all of retention and access. Then", "weirlog recovery end");
+    }
+
+    /// A topic's name needs no quotes, but it can look like an option.
+    private static String command(String start, String names, String options) {
+        return names.startsWith("-") ? join(" ", start, options, "--", names) : join(" ", start, names, options);
     }
 
     private String headline() {

@@ -1,0 +1,68 @@
+package io.weirlog.cli.cluster;
+
+import static io.weirlog.cli.Console.runAgainst;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Timestamp;
+import io.weirlog.cli.Console;
+import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.v1.DescribeRecoveryResponse;
+import io.weirlog.v1.EndRecoveryResponse;
+import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.StopReason;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The broker's answers are canned. The drills run these commands in real recoveries.
+@Timeout(60)
+class RecoveryCommandTest {
+    private final AtomicInteger ends = new AtomicInteger();
+
+    @Test
+    void aConfirmationEndsOnlyTheRecoveryThatWasShown() throws IOException {
+        var refused = run("recovery end --yes", openedAt(1), openedAt(2));
+        assertEquals(0, ends.get());
+        assertTrue(refused.code() == 1 && refused.err().contains("has changed"), refused::toString);
+
+        assertEquals(0, run("recovery end --yes", openedAt(2), openedAt(2)).code());
+        assertEquals(1, ends.get());
+    }
+
+    @Test
+    void theNextStepTakesNoTopicForAnOption() throws IOException {
+        assertEquals(List.of("--all-0"), parametersOfNextStep(StopReason.STOP_REASON_CONFLICT));
+        assertEquals(List.of("--all", "0"), parametersOfNextStep(StopReason.STOP_REASON_NO_LOG));
+    }
+
+    private List<String> parametersOfNextStep(StopReason reason) throws IOException {
+        var status = openedAt(1);
+        status.addStoppedPartitionsBuilder().setTopic("--all").setReason(reason);
+        var step = run("recovery status", status).lines().getLast();
+        var words = step.replaceFirst(".*: weirlog ", "").replace("ID", "1").split(" ", -1);
+        var parsed = Console.commands().commandLine().parseArgs(words);
+        return parsed.subcommand().subcommand().matchedPositionals().stream()
+                .flatMap(parameter -> parameter.originalStringValues().stream())
+                .toList();
+    }
+
+    private static DescribeRecoveryResponse.Builder openedAt(long second) {
+        return DescribeRecoveryResponse.newBuilder()
+                .setOpen(true)
+                .setOpenTime(Timestamp.newBuilder().setSeconds(second));
+    }
+
+    private Console run(String line, DescribeRecoveryResponse.Builder... statuses) throws IOException {
+        var next = new AtomicInteger();
+        var service = new ServiceBuilder(RecoveryServiceGrpc.getServiceDescriptor())
+                .unary(RecoveryServiceGrpc.getDescribeRecoveryMethod(), _ -> statuses[next.getAndIncrement()].build())
+                .unary(RecoveryServiceGrpc.getEndRecoveryMethod(), _ -> {
+                    ends.incrementAndGet();
+                    return EndRecoveryResponse.newBuilder().setChanged(true).build();
+                });
+        return runAgainst(service::build, line);
+    }
+}
