@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.weirlog.client.Isolation;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.testing.FreePorts;
+import io.weirlog.v1.DescribeClusterRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,13 @@ class NodeDrillsTest extends DrillBase {
         operator.run("broker unregister", "ID", 3);
         awaitHealthy();
 
+        // The broker may follow either controller, and one of them learns of each commit a heartbeat later.
+        for (int id : List.of(1, 2)) {
+            var cluster = nodes.node(id).cluster();
+            await(() -> cluster.describeCluster(DescribeClusterRequest.getDefaultInstance())
+                            .getBrokersCount()
+                    == 3);
+        }
         nodes.withControllers(2);
         moveAway(dataDir(3).resolve("metadata"));
         assertRefusesToStart(3, "partitions");
