@@ -122,8 +122,8 @@ class ConsoleOverHttpTest {
         for (var call : watching.getAsJsonArray("calls")) {
             assertTrue(
                     call.getAsString()
-                            .matches("(Admin|Balance|Cluster|Consumer|Groups|Queue|Quorum|Settings|Transaction)"
-                                    + "Service/(Check|Describe|Fetch|List|Measure|Plan)[A-Za-z]+"),
+                            .matches("(Admin|Balance|Cluster|Consumer|Groups|Queue|Quorum|Recovery|Settings"
+                                    + "|Transaction)Service/(Check|Describe|Fetch|List|Measure|Plan)[A-Za-z]+"),
                     call::getAsString);
         }
         ok(post(2, "/v1/ClusterService/CheckHealth", "{}"));
