@@ -7,6 +7,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.StoredLog;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -161,13 +162,22 @@ final class FlippedBatches {
 
     private boolean canHeal(FlippedBatch flip, Stream<SimReplica> others) {
         var copies = others.map(other -> copyIn(other, flip)).toList();
-        return canHeal(flip.replica().isComplete(), copies);
+        var mayLead = flip.replica().isComplete() || mayWinComparison(flip);
+        return canHeal(mayLead, copies);
     }
 
-    /// A batch that only incomplete replicas have will be truncated, so it needs no good copy. One that a complete
-    /// replica has may still be committed.
-    static boolean canHeal(boolean isInCompleteReplica, List<Copy> others) {
-        var mayBeCommitted = isInCompleteReplica || others.contains(Copy.DAMAGED);
+    /// An incomplete replica leads if the complete ones crash before they begin a later epoch (ADR 38).
+    private boolean mayWinComparison(FlippedBatch flip) {
+        return cluster.metadata.latest().has(Feature.ELECTIONS_COMPARE_LOGS)
+                && flip.replica().others().stream()
+                        .filter(SimReplica::isComplete)
+                        .flatMap(other -> other.log().flatMap(PartitionLog::latestEpoch).stream())
+                        .noneMatch(epoch -> epoch.value() > flip.batch().leaderEpoch());
+    }
+
+    /// A batch that no possible leader has will be truncated, so it needs no good copy. Any other may be committed.
+    static boolean canHeal(boolean isInPossibleLeader, List<Copy> others) {
+        var mayBeCommitted = isInPossibleLeader || others.contains(Copy.DAMAGED);
         return others.contains(Copy.GOOD) || (!mayBeCommitted && others.contains(Copy.ABSENT));
     }
 
