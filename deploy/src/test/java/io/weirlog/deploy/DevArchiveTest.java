@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("side-by-side")
 class DevArchiveTest {
+    @Test
+    void theArchiveIsFoundFromAnotherDirectoryAndHiddenFromGit(@TempDir Path folder) throws Exception {
+        var archive = Files.createDirectories(folder.resolve("project/weirlog-archive"));
+        var dev = Run.weirlogBuilder("dev", "--archive", "--data-dir", folder + "/data", "--port", "0");
+        for (var current : List.of(folder.resolve("project"), folder)) {
+            try (var node = Run.of(dev.directory(current.toFile()))) {
+                node.line(line -> line.startsWith("ready "));
+                await(() -> node.output().contains("the archive's store works"));
+            }
+        }
+        assertEquals("*\n", Files.readString(archive.resolve(".gitignore")));
+        assertEquals("*\n", Files.readString(folder.resolve("data/.gitignore")));
+    }
+
     @Test
     @Needs(Tool.BROWSER)
     void theFirstStepsOfTheGuideArchiveATopicThatTheConsoleShows(@TempDir Path folder) throws Exception {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 ///
 /// @param ports of node 1, 2 and so on
 public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
-    private static final String FILE = "dev-cluster.properties";
+    static final String FILE = "dev-cluster.properties";
     private static final int NODE_PORTS_APART = 100;
     private static final int ANY_PORT_MIN = 12_000;
     private static final int ANY_PORT_MAX = 30_000;

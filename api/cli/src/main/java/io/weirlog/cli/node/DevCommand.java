@@ -1,6 +1,7 @@
 package io.weirlog.cli.node;
 
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.log.store.StoreLocation;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKey;
 import io.weirlog.server.config.ConfigKeys;
@@ -8,6 +9,7 @@ import io.weirlog.server.config.ConfigResult;
 import io.weirlog.server.config.ConfigSources.Flag;
 import io.weirlog.server.config.NodeConfig;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,10 +66,12 @@ public final class DevCommand extends NodeCommand {
             names = "--archive",
             paramLabel = "URL",
             arity = "0..1",
-            fallbackValue = "weirlog-archive",
+            fallbackValue = "",
             description = "Archive topics that have remote.storage.enable=true in this directory or bucket, every five"
-                    + " seconds; default ./weirlog-archive.")
+                    + " seconds; default weirlog-archive beside the data directory.")
     private Optional<String> archive = Optional.empty();
+
+    private Optional<DevFolders> folders = Optional.empty();
 
     @Override
     public Integer call() throws NodeStartException, CommandFailed {
@@ -84,7 +88,8 @@ public final class DevCommand extends NodeCommand {
             defaults.putAll(FOR_KAFKA);
         }
         if (archive.isPresent()) {
-            flags.add(new Flag(ConfigKeys.ARCHIVE_URL.name(), archive.get(), "--archive"));
+            var url = archive.get().isEmpty() ? defaultArchive(defaults, flags) : archive.get();
+            flags.add(archiveFlag(url));
             defaults.putAll(FOR_ARCHIVE);
         }
         if (anyPort) {
@@ -95,11 +100,37 @@ public final class DevCommand extends NodeCommand {
             defaults.remove(ConfigKeys.HTTP_RECORDS_ENABLE.name());
             result = options.load(defaults, List.copyOf(flags));
         }
+        if (result instanceof ConfigResult.Valid(var config, var _)) {
+            var folder = config.archive()
+                    .flatMap(store -> store.location() instanceof StoreLocation.Folder(var root)
+                            ? Optional.of(root)
+                            : Optional.empty());
+            folders = Optional.of(DevFolders.beforeStart(config.dataDir(), folder));
+        }
         return switch (result) {
             case ConfigResult.Valid(var config, var _)
             when nodes > 1 && !options.printConfig() -> runSeveral(config, defaults, flags);
             case ConfigResult.Valid _, ConfigResult.Invalid _ -> run(result);
         };
+    }
+
+    /// The data directory can come from any source of the configuration. The caller reports an invalid one.
+    private String defaultArchive(Map<String, String> defaults, List<Flag> flags) {
+        var provisional = new ArrayList<>(flags);
+        provisional.add(archiveFlag(DevFolders.ARCHIVE));
+        return options.load(defaults, provisional) instanceof ConfigResult.Valid(var config, var _)
+                ? DevFolders.defaultArchive(config.dataDir(), Path.of("").toAbsolutePath())
+                        .toString()
+                : DevFolders.ARCHIVE;
+    }
+
+    private static Flag archiveFlag(String url) {
+        return new Flag(ConfigKeys.ARCHIVE_URL.name(), url, "--archive");
+    }
+
+    @Override
+    void started() {
+        folders.ifPresent(DevFolders::afterStart);
     }
 
     /// With the console's address, and a command to try the port for Kafka's clients if it was asked for.

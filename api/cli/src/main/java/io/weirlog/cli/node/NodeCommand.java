@@ -34,6 +34,9 @@ abstract class NodeCommand extends BaseCommand {
         return "ready " + nodes.addresses();
     }
 
+    /// Runs once the nodes serve.
+    void started() {}
+
     /// Runs the node, or shows its configuration, or what is wrong with that.
     int run(ConfigResult result) throws NodeStartException, CommandFailed {
         return switch (result) {
@@ -87,6 +90,7 @@ abstract class NodeCommand extends BaseCommand {
             // Ctrl-C and SIGTERM run this hook; the nodes themselves bound how long their close takes.
             Runtime.getRuntime()
                     .addShutdownHook(Thread.ofPlatform().name("weirlog-stop").unstarted(nodes::close));
+            started();
             ready.accept(nodes);
             streams().out().flush();
             // Nothing else ends this wait: it is what the command is for.
