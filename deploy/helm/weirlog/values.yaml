@@ -53,6 +53,15 @@ archive:
   # Instead of a Secret: web-identity (IRSA, with serviceAccount.annotations), container (EKS Pod Identity), instance,
   # or environment (with extraEnvVars).
   credentialsSource: ""
+  # md5 (the default), crc32c or sha256. S3 Express does not accept md5.
+  checksum: ""
+  # AES256, aws:kms or aws:kms:dsse. Empty: the bucket's default.
+  encryption: ""
+  kmsKey: ""
+  # The S3 storage class of objects with records, such as STANDARD_IA.
+  storageClass: ""
+  # http://HOST:PORT
+  proxy: ""
 
 # Keys of weirlog.yaml, the same for all nodes, such as:
 #   topic.defaults.retention.ms: 86400000

@@ -18,11 +18,17 @@ import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 final class S3Errors {
     private static final Set<Integer> RETRIABLE_STATUSES = Set.of(408, 409, 429, 500, 502, 503, 504);
     private static final Set<String> RETRIABLE_CODES = Set.of("RequestTimeout", "BadDigest", "IncompleteBody");
+    private static final Set<String> GENERAL_CODES =
+            Set.of("", "AccessDenied", "InvalidArgument", "InvalidRequest", "InvalidStorageClass", "NotImplemented");
 
-    private S3Errors() {}
+    private final boolean proxied;
+
+    S3Errors(boolean proxied) {
+        this.proxied = proxied;
+    }
 
     /// @param verb the operation, as in "cannot write"
-    static StoreException translate(String verb, String key, RuntimeException failure) {
+    StoreException translate(String verb, String key, RuntimeException failure) {
         var own = cause(failure, StoreException.class);
         if (own.isPresent()) {
             return own.get();
@@ -30,7 +36,9 @@ final class S3Errors {
         var prefix = "cannot " + verb + " " + (key.isEmpty() ? "the bucket" : key) + ": ";
         var answer = cause(failure, AwsServiceException.class);
         if (answer.isPresent()) {
-            return code(answer.get()).equals("NoSuchKey") ? StoreException.missing(key) : refusal(prefix, answer.get());
+            return code(answer.get()).equals("NoSuchKey")
+                    ? StoreException.missing(key)
+                    : refusal(prefix, answer.get(), verb.equals("write"));
         }
         if (cause(failure, CertificateException.class).isPresent()) {
             return new StoreException(
@@ -38,7 +46,8 @@ final class S3Errors {
                     prefix
                             + "the service's certificate is untrusted, expired or for another name; check archive.s3.ca");
         }
-        return new StoreException(Kind.RETRIABLE, prefix + unanswered(failure));
+        return new StoreException(
+                Kind.RETRIABLE, prefix + unanswered(failure) + (proxied ? " (through archive.s3.proxy)" : ""));
     }
 
     static boolean isUnexplained(RuntimeException failure) {
@@ -47,7 +56,7 @@ final class S3Errors {
                 && code(answer).isEmpty();
     }
 
-    private static StoreException refusal(String prefix, AwsServiceException answer) {
+    private static StoreException refusal(String prefix, AwsServiceException answer, boolean write) {
         var code = code(answer);
         boolean retriable = RETRIABLE_STATUSES.contains(answer.statusCode())
                 || RETRIABLE_CODES.contains(code)
@@ -55,7 +64,20 @@ final class S3Errors {
         var status = (answer.statusCode() + " " + code).strip();
         return new StoreException(
                 retriable ? Kind.RETRIABLE : Kind.REFUSED,
-                prefix + meaning(code, answer.statusCode()) + " (" + status + ")");
+                prefix + meaning(code, answer.statusCode()) + " (" + status + ")"
+                        + (write ? writeAdvice(code, answer.statusCode()) : ""));
+    }
+
+    /// The service refuses a missing or unsupported header with general codes, so the advice names the possible keys.
+    private static String writeAdvice(String code, int status) {
+        if (!GENERAL_CODES.contains(code)) {
+            return "";
+        }
+        return switch (status) {
+            case 403 -> "; the bucket may be read-only, or need archive.s3.encryption or the rights to its KMS key";
+            case 400, 501 -> "; check archive.s3.checksum, archive.s3.encryption and archive.s3.storage.class";
+            default -> "";
+        };
     }
 
     private static String code(AwsServiceException answer) {
@@ -75,7 +97,7 @@ final class S3Errors {
             case "RequestTimeTooSkewed" -> "this machine's clock differs from the service's";
             case "InvalidObjectState" -> "the object's storage class cannot be read directly";
             case "AuthorizationHeaderMalformed" -> "the bucket may be in another region; check archive.s3.region";
-            default -> meaning(status);
+            default -> code.startsWith("KMS.") ? "the KMS key cannot be used" : meaning(status);
         };
     }
 
@@ -84,6 +106,8 @@ final class S3Errors {
             case 301, 307 -> "the bucket is at another address; check archive.s3.region";
             case 401, 403 -> "the credentials are wrong or lack the permission";
             case 404 -> "the bucket does not exist, or archive.s3.endpoint is wrong";
+            case 407 -> "the proxy demands a login, which is not supported";
+            case 501 -> "the service does not support the request";
             case 429, 503 -> "the service is overloaded or unavailable";
             default -> status >= 500 ? "the service failed" : "the service refused the request";
         };

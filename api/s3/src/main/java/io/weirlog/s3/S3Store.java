@@ -24,10 +24,15 @@ final class S3Store implements ObjectStore {
     private final String root;
     private final SdkClients clients;
     private final S3Client s3;
+    private final StoreLocation.Uploads uploads;
+    private final S3Errors errors;
+    private volatile boolean keptDeletedVersion;
 
     S3Store(StoreLocation.Bucket location, Map<String, String> environment) throws StoreException {
         bucket = location.name();
         root = location.folder();
+        uploads = location.uploads();
+        errors = new S3Errors(location.service().proxy().isPresent());
         clients = new SdkClients(location.service());
         try {
             s3 = clients.s3(CredentialProviders.of(location.credentials(), environment, clients));
@@ -41,17 +46,23 @@ final class S3Store implements ObjectStore {
     public void put(String key, Body body) throws IOException {
         var path = root + ObjectKeys.checked(key);
         try (var upload = new Upload(body)) {
-            var md5 = upload.md5();
+            var request = upload.request(uploads.checksum()).bucket(bucket).key(path);
+            uploads.encryption().ifPresent(request::serverSideEncryption);
+            uploads.kmsKey().ifPresent(request::ssekmsKeyId);
+            // Colder classes bill a minimum size and time, and all other objects are small or short-lived.
+            if (key.endsWith(".records")) {
+                uploads.storageClass().ifPresent(request::storageClass);
+            }
             try {
                 s3.putObject(
-                        request -> request.bucket(bucket).key(path).contentMD5(md5),
+                        request.build(),
                         RequestBody.fromContentProvider(upload, body.sizeBytes(), "application/octet-stream"));
             } catch (RuntimeException e) {
                 if (S3Errors.isUnexplained(e)) {
                     // Java's HTTP client drops the body of an early refusal. A listing fails with the reason.
                     var _ = list("", Optional.empty());
                 }
-                throw upload.bodyFailure().orElseGet(() -> S3Errors.translate("write", key, e));
+                throw upload.bodyFailure().orElseGet(() -> errors.translate("write", key, e));
             }
         }
     }
@@ -66,7 +77,7 @@ final class S3Store implements ObjectStore {
             if (e instanceof S3Exception answer && answer.statusCode() == RANGE_NOT_SATISFIABLE) {
                 return 0;
             }
-            throw download.sinkFailure().orElseGet(() -> S3Errors.translate("read", key, e));
+            throw download.sinkFailure().orElseGet(() -> errors.translate("read", key, e));
         }
     }
 
@@ -81,7 +92,7 @@ final class S3Store implements ObjectStore {
                     .continuationToken(token.orElse(null)));
             return page(listing, nextToken(listing, token));
         } catch (RuntimeException e) {
-            throw S3Errors.translate("list", folder, e);
+            throw errors.translate("list", folder, e);
         }
     }
 
@@ -116,12 +127,18 @@ final class S3Store implements ObjectStore {
     public void delete(String key) throws IOException {
         var path = root + ObjectKeys.checked(key);
         try {
-            s3.deleteObject(request -> request.bucket(bucket).key(path));
+            var answer = s3.deleteObject(request -> request.bucket(bucket).key(path));
+            keptDeletedVersion = Boolean.TRUE.equals(answer.deleteMarker());
         } catch (NoSuchKeyException _) {
             // Amazon reports success for a missing object, and some other services do not.
         } catch (RuntimeException e) {
-            throw S3Errors.translate("delete", key, e);
+            throw errors.translate("delete", key, e);
         }
+    }
+
+    @Override
+    public boolean keptDeletedVersion() {
+        return keptDeletedVersion;
     }
 
     @Override

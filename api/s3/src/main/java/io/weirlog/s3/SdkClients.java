@@ -5,6 +5,8 @@ import io.weirlog.log.store.StoreLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +37,16 @@ final class SdkClients implements AutoCloseable {
 
     private final StoreLocation.Service service;
     private final AbortableTlsSockets tlsSockets;
+    private final Optional<Proxy> proxy;
     private final List<SdkAutoCloseable> owned = new ArrayList<>();
 
     SdkClients(StoreLocation.Service service) throws StoreException {
         this.service = service;
         this.tlsSockets = AbortableTlsSockets.trusting(service.authority());
+        // Each connection resolves the name anew, because the proxy's address may change.
+        this.proxy = service.proxy()
+                .map(address -> new Proxy(
+                        Proxy.Type.HTTP, InetSocketAddress.createUnresolved(address.getHost(), address.getPort())));
     }
 
     /// Other services than Amazon's have refused checksum trailers and chunked bodies, so requests have neither.
@@ -75,7 +82,9 @@ final class SdkClients implements AutoCloseable {
 
     private HttpURLConnection connection(URI uri) {
         try {
-            var connection = (HttpURLConnection) uri.toURL().openConnection();
+            var url = uri.toURL();
+            var connection =
+                    (HttpURLConnection) (proxy.isPresent() ? url.openConnection(proxy.get()) : url.openConnection());
             long timeoutMillis = service.timeout().toMillis();
             connection.setConnectTimeout((int) Math.min(timeoutMillis, CONNECT_MILLIS_MAX));
             connection.setReadTimeout((int) Math.min(timeoutMillis, SILENCE_MILLIS_MAX));

@@ -1,6 +1,7 @@
 package io.weirlog.s3;
 
 import io.weirlog.log.store.ObjectStore;
+import io.weirlog.log.store.StoreLocation;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.FilterInputStream;
@@ -8,12 +9,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /// Streams the body of one put to the SDK, anew for each attempt. The body is never in memory as a whole.
 final class Upload implements ContentStreamProvider, Closeable {
@@ -28,14 +33,32 @@ final class Upload implements ContentStreamProvider, Closeable {
         this.body = body;
     }
 
-    /// Returns the value of `Content-MD5`, with which the service refuses a body that was damaged on its way.
-    String md5() throws IOException {
+    /// Begins a request with the body's checksum as a header. The SDK would send its own checksum as a trailer.
+    PutObjectRequest.Builder request(StoreLocation.Checksum checksum) throws IOException {
+        var request = PutObjectRequest.builder();
+        return switch (checksum) {
+            case MD5 -> request.contentMD5(digest("MD5"));
+            case CRC32C -> request.checksumCRC32C(crc32c());
+            case SHA256 -> request.checksumSHA256(digest("SHA-256"));
+        };
+    }
+
+    private String crc32c() throws IOException {
+        var crc = new CRC32C();
+        body.writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+        return Base64.getEncoder()
+                .encodeToString(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt((int) crc.getValue())
+                        .array());
+    }
+
+    private String digest(String algorithm) throws IOException {
         try {
-            var digest = MessageDigest.getInstance("MD5");
+            var digest = MessageDigest.getInstance(algorithm);
             body.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             return Base64.getEncoder().encodeToString(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime lacks MD5", e);
+            throw new IllegalStateException("this Java runtime lacks " + algorithm, e);
         }
     }
 

@@ -15,10 +15,15 @@ import io.weirlog.log.store.StoreException.Kind;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.log.store.StoreLocation.CredentialSource;
 import io.weirlog.log.store.StoreLocation.Credentials;
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -65,7 +71,11 @@ class S3StoreTest {
 
     private static StoreLocation.Bucket bucket(URI endpoint, Optional<Path> ca, Duration timeout, Credentials source) {
         return new StoreLocation.Bucket(
-                "bucket", "", new StoreLocation.Service(Optional.of(endpoint), "here", true, ca, timeout), source);
+                "bucket",
+                "",
+                new StoreLocation.Service(Optional.of(endpoint), "here", true, ca, timeout, Optional.empty()),
+                source,
+                StoreLocation.Uploads.DEFAULT);
     }
 
     private static S3Store open(String scheme, Duration timeout) throws StoreException {
@@ -125,6 +135,38 @@ class S3StoreTest {
                 return new ByteArrayInputStream(new byte[1]);
             });
             assertSame(damaged, assertThrows(IOException.class, () -> store.put("a", body)));
+        }
+    }
+
+    @Test
+    void aProxyTunnelsTls() throws Exception {
+        service.script(exchange -> answer(exchange, 200, "abc"));
+        var endpoint = service.endpoint("https");
+        try (var threads = Executors.newCachedThreadPool();
+                var proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var target = new Socket(endpoint.getHost(), endpoint.getPort())) {
+            var address = Optional.of(URI.create("http://127.0.0.1:" + proxy.getLocalPort()));
+            var proxied = new StoreLocation.Service(
+                    Optional.of(endpoint), "here", true, Optional.of(service.authority()), PATIENT, address);
+            var read = threads.submit(() -> {
+                try (var store = new S3Store(
+                        new StoreLocation.Bucket(
+                                "bucket", "", proxied, FROM_ENVIRONMENT, StoreLocation.Uploads.DEFAULT),
+                        KEYS)) {
+                    return new String(store.read("a", 0, 3), UTF_8);
+                }
+            });
+            try (var client = proxy.accept()) {
+                var head = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8))
+                        .lines()
+                        .takeWhile(line -> !line.isEmpty())
+                        .toList();
+                assertEquals("CONNECT " + endpoint.getAuthority() + " HTTP/1.1", head.getFirst());
+                client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
+                var _ = threads.submit(() -> client.getInputStream().transferTo(target.getOutputStream()));
+                var _ = threads.submit(() -> target.getInputStream().transferTo(client.getOutputStream()));
+                assertEquals("abc", read.get());
+            }
         }
     }
 

@@ -79,6 +79,13 @@ class BucketTest {
         assertRefused("does not know the access key", check(setting));
     }
 
+    @Test
+    void theServiceAcceptsTheOtherChecksums() {
+        check("--set=archive.s3.checksum=crc32c").success();
+        check("--set=archive.s3.checksum=sha256", "--set=archive.s3.storage.class=STANDARD_IA")
+                .success();
+    }
+
     private static void assertRefused(String reason, Command check) {
         assertEquals(1, check.exitCode(), check.output());
         assertTrue(check.output().contains(reason), check.output());

@@ -127,10 +127,16 @@ public final class SeaweedFs implements AutoCloseable {
     /// Opens the store that [#settings] name.
     public ObjectStore open() throws StoreException {
         var service = new StoreLocation.Service(
-                Optional.of(address("s3.port")), "us-east-1", true, Optional.empty(), Duration.ofMinutes(1));
+                Optional.of(address("s3.port")),
+                "us-east-1",
+                true,
+                Optional.empty(),
+                Duration.ofMinutes(1),
+                Optional.empty());
         var credentials = new StoreLocation.Credentials(
                 StoreLocation.CredentialSource.FILE, Optional.of(folder.resolve("credentials")));
-        return new StoreLocation.Bucket("weirlog", "archive/", service, credentials).open();
+        return new StoreLocation.Bucket("weirlog", "archive/", service, credentials, StoreLocation.Uploads.DEFAULT)
+                .open();
     }
 
     void pause() throws InterruptedException {

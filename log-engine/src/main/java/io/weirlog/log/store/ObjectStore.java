@@ -24,8 +24,8 @@ public interface ObjectStore extends AutoCloseable {
     /// @return the number of bytes copied, which is below `bytesMax` only if the object ends there
     long get(String key, long position, long bytesMax, OutputStream sink) throws IOException;
 
-    /// Returns one page of the direct content of a folder, with the objects in the order of their keys. Objects may
-    /// be deleted between two pages.
+    /// Returns one page of the direct content of a folder. Some stores, such as S3 Express, list in no particular
+    /// order. Objects may be deleted between two pages.
     ///
     /// @param folder empty for the root; otherwise it ends with a slash
     /// @param token from the previous page
@@ -33,6 +33,11 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Deletes an object. A missing object is no error.
     void delete(String key) throws IOException;
+
+    /// Returns whether the answer to a [#delete] has shown that the store keeps the versions of deleted objects.
+    default boolean keptDeletedVersion() {
+        return false;
+    }
 
     @Override
     default void close() {}

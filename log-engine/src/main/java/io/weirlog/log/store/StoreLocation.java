@@ -28,7 +28,8 @@ public sealed interface StoreLocation {
     }
 
     /// @param folder precedes all keys; it is empty or ends with a slash
-    record Bucket(String name, String folder, Service service, Credentials credentials) implements StoreLocation {
+    record Bucket(String name, String folder, Service service, Credentials credentials, Uploads uploads)
+            implements StoreLocation {
         @Override
         public ObjectStore open() throws StoreException {
             return ServiceLoader.load(BucketOpener.class, BucketOpener.class.getClassLoader())
@@ -50,8 +51,31 @@ public sealed interface StoreLocation {
     /// @param pathStyle whether the bucket's name goes into the path instead of the host name
     /// @param authority signs the service's certificate; absent: one that Java trusts does
     /// @param timeout the deadline of each attempt, with its transfer
+    /// @param proxy an HTTP proxy; absent: the one that Java's system properties name, if any
     record Service(
-            Optional<URI> endpoint, String region, boolean pathStyle, Optional<Path> authority, Duration timeout) {}
+            Optional<URI> endpoint,
+            String region,
+            boolean pathStyle,
+            Optional<Path> authority,
+            Duration timeout,
+            Optional<URI> proxy) {}
+
+    /// The headers of each put. An absent value leaves the choice to the bucket.
+    ///
+    /// @param encryption the value of `x-amz-server-side-encryption`
+    /// @param storageClass applies only to objects with records
+    record Uploads(
+            Checksum checksum, Optional<String> encryption, Optional<String> kmsKey, Optional<String> storageClass) {
+        public static final Uploads DEFAULT =
+                new Uploads(Checksum.MD5, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /// The service uses the checksum to refuse a body that was damaged on its way.
+    enum Checksum {
+        MD5,
+        CRC32C,
+        SHA256
+    }
 
     /// @param file present if the source is [CredentialSource#FILE]
     record Credentials(CredentialSource source, Optional<Path> file) {}

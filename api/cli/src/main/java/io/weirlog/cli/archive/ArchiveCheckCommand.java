@@ -25,6 +25,11 @@ final class ArchiveCheckCommand extends OutputCommand {
         try (var store = location.open()) {
             var steps = StoreCheck.run(store);
             print(() -> text(steps), () -> Json.array(steps, ArchiveCheckCommand::json));
+            if (store.keptDeletedVersion()) {
+                streams()
+                        .report("the bucket has versioning, so it keeps deleted records and old password hashes."
+                                + " It needs a lifecycle rule that expires noncurrent versions and delete markers");
+            }
             var problem =
                     steps.stream().flatMap(step -> step.problem().stream()).findFirst();
             if (problem.isPresent()) {

@@ -17,7 +17,10 @@ final class StoreCheck {
     private static final int RANGE_BYTES = 1000;
 
     private final ObjectStore store;
-    private final String key = "check-" + UUID.randomUUID();
+
+    /// The suffix gives the object the storage class of records.
+    private final String key = "check-" + UUID.randomUUID() + ".records";
+
     private final byte[] content = new byte[OBJECT_BYTES];
     private final List<Step> steps = new ArrayList<>();
 

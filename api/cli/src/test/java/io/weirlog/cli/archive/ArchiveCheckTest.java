@@ -48,6 +48,12 @@ class ArchiveCheckTest {
         "archive.url=s3://bucket/../other, s3://BUCKET",
         "archive.url=bucket, names a directory",
         "archive.s3.endpoint=http://key:hush@127.0.0.1, without a user",
+        "archive.s3.proxy=http://key:hush@127.0.0.1:1, without a login",
+        "archive.s3.proxy=http://127.0.0.1, HOST:PORT",
+        "archive.s3.checksum=none, crc32c",
+        "archive.s3.encryption=kms, aws:kms",
+        "archive.s3.kms.key=alias/archive, needs archive.s3.encryption",
+        "archive.s3.storage.class=GLACIER, read directly",
         "archive.s3.credentials.source=file, needs archive.s3.credentials.file"
     })
     void aWrongSettingIsRefusedWithoutItsPassword(String setting, String words) {

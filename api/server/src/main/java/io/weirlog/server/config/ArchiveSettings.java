@@ -30,6 +30,10 @@ final class ArchiveSettings {
                             ? "must be 'file' if archive.s3.credentials.file is set"
                             : "needs archive.s3.credentials.file"));
         }
+        var uploads = uploads(settings);
+        if (uploads.kmsKey().isPresent() && !uploads.encryption().orElse("").startsWith("aws:kms")) {
+            problems.add(problem(settings, ConfigKeys.ARCHIVE_S3_KMS_KEY, "needs archive.s3.encryption=aws:kms"));
+        }
         of(settings).ifPresent(archive -> {
             if (archive.location() instanceof StoreLocation.Folder(var root)) {
                 if (optional(settings, ConfigKeys.ARCHIVE_S3_ENDPOINT).isPresent()) {
@@ -78,8 +82,18 @@ final class ArchiveSettings {
                 value(settings, ConfigKeys.ARCHIVE_S3_REGION),
                 optional(settings, ConfigKeys.ARCHIVE_S3_PATH_STYLE).orElse(endpoint.isPresent()),
                 optional(settings, ConfigKeys.ARCHIVE_S3_CA),
-                Duration.ofMillis(value(settings, ConfigKeys.ARCHIVE_S3_TIMEOUT_MS)));
-        return new StoreLocation.Bucket(url.bucket().get(), url.folder(), service, credentials(settings));
+                Duration.ofMillis(value(settings, ConfigKeys.ARCHIVE_S3_TIMEOUT_MS)),
+                optional(settings, ConfigKeys.ARCHIVE_S3_PROXY));
+        return new StoreLocation.Bucket(
+                url.bucket().get(), url.folder(), service, credentials(settings), uploads(settings));
+    }
+
+    private static StoreLocation.Uploads uploads(Map<String, Setting> settings) {
+        return new StoreLocation.Uploads(
+                value(settings, ConfigKeys.ARCHIVE_S3_CHECKSUM),
+                optional(settings, ConfigKeys.ARCHIVE_S3_ENCRYPTION),
+                optional(settings, ConfigKeys.ARCHIVE_S3_KMS_KEY),
+                optional(settings, ConfigKeys.ARCHIVE_S3_STORAGE_CLASS));
     }
 
     private static StoreLocation.Credentials credentials(Map<String, Setting> settings) {

@@ -1,6 +1,7 @@
 package io.weirlog.server.config;
 
 import io.weirlog.log.store.ObjectKeys;
+import io.weirlog.log.store.StoreLocation.Checksum;
 import io.weirlog.log.store.StoreLocation.CredentialSource;
 import java.net.URI;
 import java.nio.file.Path;
@@ -41,8 +42,39 @@ final class ArchiveTypes {
     }
 
     static ConfigType<String> region() {
-        return new ConfigType<>("the name of a region, such as eu-west-1", text -> {
-            require(text.matches("[A-Za-z0-9][A-Za-z0-9-]{0,62}"));
+        return matching("the name of a region, such as eu-west-1", "[A-Za-z0-9][A-Za-z0-9-]{0,62}");
+    }
+
+    static ConfigType<Checksum> checksum() {
+        return new ConfigType<>("md5, crc32c or sha256", text -> Checksum.valueOf(text.toUpperCase(Locale.ROOT)));
+    }
+
+    static ConfigType<String> encryption() {
+        return matching("AES256, aws:kms or aws:kms:dsse", "AES256|aws:kms|aws:kms:dsse");
+    }
+
+    static ConfigType<String> kmsKey() {
+        return matching("the id, alias or ARN of a key", "[!-~]{1,2048}");
+    }
+
+    /// Services have their own names for classes, so only Amazon's two offline classes are refused.
+    static ConfigType<String> storageClass() {
+        return matching(
+                "a class that can be read directly, such as STANDARD_IA",
+                "(?i)(?!(GLACIER|DEEP_ARCHIVE)$)[A-Z0-9_-]{1,64}");
+    }
+
+    static ConfigType<URI> proxy() {
+        return new ConfigType<>("a proxy without a login, as http://HOST:PORT", text -> {
+            var uri = endpoint().parser().parse(text);
+            require(text.matches("http://[^/]+/?") && uri.getPort() > 0);
+            return uri;
+        });
+    }
+
+    private static ConfigType<String> matching(String range, String pattern) {
+        return new ConfigType<>(range, text -> {
+            require(text.matches(pattern));
             return text;
         });
     }

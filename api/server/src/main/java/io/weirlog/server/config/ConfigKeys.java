@@ -1,6 +1,7 @@
 package io.weirlog.server.config;
 
 import io.weirlog.common.Durability;
+import io.weirlog.log.store.StoreLocation.Checksum;
 import io.weirlog.log.store.StoreLocation.CredentialSource;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.tls.TlsVersion;
@@ -595,6 +596,27 @@ public final class ConfigKeys {
             ConfigTypes.integer(100, 3_600_000),
             "120000",
             "The deadline of each attempt of a request to the service, with its transfer.");
+    public static final ConfigKey<Checksum> ARCHIVE_S3_CHECKSUM = key(
+            "archive.s3.checksum",
+            ArchiveTypes.checksum(),
+            "md5",
+            "The checksum that each upload carries. S3 Express does not accept md5.");
+    public static final ConfigKey<String> ARCHIVE_S3_ENCRYPTION = optionalKey(
+            "archive.s3.encryption",
+            ArchiveTypes.encryption(),
+            "The server-side encryption that each upload requests. Without it, the bucket's default.");
+    public static final ConfigKey<String> ARCHIVE_S3_KMS_KEY = optionalKey(
+            "archive.s3.kms.key",
+            ArchiveTypes.kmsKey(),
+            "The key for that encryption. Without it, the service chooses.");
+    public static final ConfigKey<String> ARCHIVE_S3_STORAGE_CLASS = optionalKey(
+            "archive.s3.storage.class",
+            ArchiveTypes.storageClass(),
+            "The storage class of objects with records. Without it, the bucket's default.");
+    public static final ConfigKey<URI> ARCHIVE_S3_PROXY = optionalKey(
+            "archive.s3.proxy",
+            ArchiveTypes.proxy(),
+            "The HTTP proxy for requests to the service. The variables HTTP_PROXY and HTTPS_PROXY are not read.");
     public static final ConfigKey<Boolean> METRICS_PER_PARTITION = key(
             "metrics.per.partition",
             ConfigTypes.trueOrFalse(),
