@@ -45,9 +45,10 @@ final class ArchiveCodec {
             case ArchiveRequest.RestoreTopic restore ->
                 record.getRestoreTopicBuilder()
                         .setTopic(TopicCodec.encoded(restore.topic()))
-                        .setArchive(encoded(new TopicArchive(restore.archiveId(), restore.heads())))
+                        .setArchive(encoded(new TopicArchive(restore.archiveId(), restore.heads(), restore.origin())))
                         .setFirstEpoch(restore.firstEpoch().value())
                         .setNextProducerIdMin(restore.nextProducerIdMin());
+            case ArchiveRequest.RecordRestore step -> record.setRecordRestore(RestoreCodec.encoded(step));
             case ArchiveRequest.UndeleteTopic(var topic, var deleted) ->
                 record.getUndeleteTopicBuilder()
                         .setTopic(TopicCodec.encoded(topic))
@@ -74,6 +75,7 @@ final class ArchiveCodec {
     static TopicArchiveRecord encoded(TopicArchive archive) {
         var record = TopicArchiveRecord.newBuilder()
                 .setArchiveId(Fields.bytes(archive.id().value()));
+        archive.origin().ifPresent(origin -> record.setOrigin(RestoreCodec.encoded(origin)));
         var previousKey = "";
         for (var entry : archive.heads().entrySet()) {
             record.addHeads(encoded(entry.getKey(), entry.getValue(), previousKey));
@@ -121,6 +123,7 @@ final class ArchiveCodec {
                             change.head().lastEpoch());
                 }
                 case RESTORE_TOPIC -> restore(record.getRestoreTopic());
+                case RECORD_RESTORE -> RestoreCodec.request(record.getRecordRestore());
                 case UNDELETE_TOPIC ->
                     new ArchiveRequest.UndeleteTopic(
                             TopicCodec.decoded(record.getUndeleteTopic().getTopic()),
@@ -148,7 +151,8 @@ final class ArchiveCodec {
                 archive.id(),
                 archive.heads(),
                 new LeaderEpoch(record.getFirstEpoch()),
-                record.getNextProducerIdMin());
+                record.getNextProducerIdMin(),
+                archive.origin());
     }
 
     static MetadataEvent event(HeadChangeRecord record) throws MalformedRecordException {
@@ -175,7 +179,9 @@ final class ArchiveCodec {
             archive = archive.with(stored.getPartition(), head);
             previousKey = head.manifestKey().orElse(previousKey);
         }
-        return archive;
+        return record.hasOrigin()
+                ? new TopicArchive(archive.id(), archive.heads(), Optional.of(RestoreCodec.origin(record.getOrigin())))
+                : archive;
     }
 
     private static ArchiveHead head(ArchiveHeadRecord record, String previousKey) throws MalformedRecordException {
@@ -205,6 +211,7 @@ final class ArchiveCodec {
 
     static void addTable(ArchiveTable table, SnapshotRecord.Builder snapshot) {
         table.prefix().ifPresent(prefix -> snapshot.setArchivePrefixes(encoded(prefix, table.adopted())));
+        table.restores().all().forEach(restore -> snapshot.addRestores(RestoreCodec.encoded(restore)));
         for (var deleted : table.deleted()) {
             snapshot.addDeletedArchivesBuilder()
                     .setTopic(ImageCodec.record(deleted.topic()))
@@ -221,6 +228,7 @@ final class ArchiveCodec {
         return new ArchiveTable(
                 snapshot.hasArchivePrefixes() ? Optional.of(prefixes.getPrefix()) : Optional.empty(),
                 prefixes.getAdoptedList(),
-                deleted);
+                deleted,
+                RestoreCodec.log(snapshot.getRestoresList()));
     }
 }

@@ -64,6 +64,7 @@ public final class EventCodec {
             case MetadataEvent.ArchivePrefixesChanged(var prefix, var adopted) ->
                 record.setArchivePrefixesChanged(ArchiveCodec.encoded(prefix, adopted));
             case MetadataEvent.ArchivesForgotten(var upTo) -> record.setArchivesForgottenUpToIndex(upTo);
+            case MetadataEvent.RestoreAdvanced(var step) -> record.setRestoreAdvanced(RestoreCodec.encoded(step));
             case MetadataEvent.ProducerIdsAllocated(var next) ->
                 record.setProducerIdsAllocated(
                         ProducerIdsAllocatedEventRecord.newBuilder().setNextProducerId(next));
@@ -106,6 +107,7 @@ public final class EventCodec {
             case ARCHIVE_PREFIXES_CHANGED -> ArchiveCodec.event(record.getArchivePrefixesChanged());
             case ARCHIVES_FORGOTTEN_UP_TO_INDEX ->
                 new MetadataEvent.ArchivesForgotten(record.getArchivesForgottenUpToIndex());
+            case RESTORE_ADVANCED -> new MetadataEvent.RestoreAdvanced(RestoreCodec.step(record.getRestoreAdvanced()));
             case PRODUCER_IDS_ALLOCATED ->
                 new MetadataEvent.ProducerIdsAllocated(
                         record.getProducerIdsAllocated().getNextProducerId());

@@ -5,6 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.image.TopicOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,23 +39,39 @@ public sealed interface ArchiveRequest {
             TopicPartition partition, LeaderEpoch leaderEpoch, Offset start, Optional<LeaderEpoch> epochBefore)
             implements ArchiveRequest {}
 
-    /// Creates a topic that continues the archive of another cluster.
+    /// Creates a topic that continues the archive of a topic in a checkpoint.
     ///
     /// @param topic with a new id
     /// @param archiveId of the source; ignored without heads
     /// @param firstEpoch of all partitions, after the epochs of all archived records
     /// @param nextProducerIdMin keeps new producers from getting the ids in archived batches
+    /// @param origin absent below feature level 4. It needs heads only if `heads` is empty
     record RestoreTopic(
             NewTopic topic,
             TopicId archiveId,
             Map<Integer, ArchiveHead> heads,
             LeaderEpoch firstEpoch,
-            long nextProducerIdMin)
+            long nextProducerIdMin,
+            Optional<TopicOrigin> origin)
             implements ArchiveRequest {
         public RestoreTopic {
             heads = TreePMap.from(heads);
         }
+
+        public RestoreTopic(
+                NewTopic topic,
+                TopicId archiveId,
+                Map<Integer, ArchiveHead> heads,
+                LeaderEpoch firstEpoch,
+                long nextProducerIdMin) {
+            this(topic, archiveId, heads, firstEpoch, nextProducerIdMin, Optional.empty());
+        }
     }
+
+    /// Records a step of a restore.
+    ///
+    /// @param change adds the step's entries in the same command, unless they were restored before
+    record RecordRestore(RestoreStep step, Optional<AccessRequest> change) implements ArchiveRequest {}
 
     /// Creates a topic that continues the archive of a deleted topic of this cluster.
     ///

@@ -88,6 +88,8 @@ public sealed interface MetadataEvent {
     /// The topics that were deleted at this index or before can no longer be restored.
     record ArchivesForgotten(long deletedUpToIndex) implements MetadataEvent {}
 
+    record RestoreAdvanced(RestoreStep step) implements MetadataEvent {}
+
     /// @param next the lowest producer id that is still free
     record ProducerIdsAllocated(long next) implements MetadataEvent {}
 

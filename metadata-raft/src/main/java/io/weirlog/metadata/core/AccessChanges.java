@@ -10,7 +10,6 @@ import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.metadata.access.UserCredentials;
 import io.weirlog.metadata.command.AccessRequest;
-import io.weirlog.metadata.command.MetadataCommand.AlterAccess;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
@@ -27,9 +26,9 @@ import java.util.TreeMap;
 final class AccessChanges {
     private AccessChanges() {}
 
-    static Decision alter(MetadataState state, AlterAccess command) {
+    static Decision alter(MetadataState state, AccessRequest request) {
         var problems = new CommandProblems();
-        var events = events(state.access(), command.request(), problems).stream()
+        var events = events(state.access(), request, problems).stream()
                 .<MetadataEvent>map(MetadataEvent.AccessChanged::new)
                 .toList();
         return problems.rejection()

@@ -28,6 +28,7 @@ final class ArchiveRules {
             case ArchiveRequest.Commit(var changes) -> commitAll(state, changes);
             case ArchiveRequest.AdvanceStart advance -> advanceStart(state, advance);
             case ArchiveRequest.RestoreTopic restore -> RestoreRules.restore(state, restore);
+            case ArchiveRequest.RecordRestore record -> RestoreRules.record(state, record);
             case ArchiveRequest.UndeleteTopic undelete -> RestoreRules.undelete(state, undelete);
             case ArchiveRequest.Forget(var upTo) -> done(state, new MetadataEvent.ArchivesForgotten(upTo));
         };
@@ -196,7 +197,7 @@ final class ArchiveRules {
         return TopicConfigs.effective(topic.configs());
     }
 
-    private static Decision done(MetadataState state, MetadataEvent... events) {
+    static Decision done(MetadataState state, MetadataEvent... events) {
         return new Decision(List.of(events), new MetadataReply.Done(state.index()));
     }
 

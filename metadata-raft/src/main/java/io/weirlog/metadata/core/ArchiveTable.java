@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 /// @param prefix the cluster's folder in the store
 /// @param adopted the folders of former clusters, whose unused objects this cluster deletes
 /// @param deleted oldest first
-public record ArchiveTable(Optional<String> prefix, List<String> adopted, List<DeletedArchive> deleted) {
-    static final ArchiveTable EMPTY = new ArchiveTable(Optional.empty(), List.of(), List.of());
+public record ArchiveTable(
+        Optional<String> prefix, List<String> adopted, List<DeletedArchive> deleted, RestoreLog restores) {
+    static final ArchiveTable EMPTY = new ArchiveTable(Optional.empty(), List.of(), List.of(), RestoreLog.EMPTY);
 
     public ArchiveTable {
         adopted = List.copyOf(adopted);
@@ -28,7 +29,7 @@ public record ArchiveTable(Optional<String> prefix, List<String> adopted, List<D
 
     ArchiveTable afterDeletion(TopicImage topic, long index) {
         if (topic.archive().heads().isEmpty()) {
-            return this;
+            return with(restores.afterDeletion(topic));
         }
         var kept = new ArrayList<>(deleted);
         kept.add(new DeletedArchive(topic, index));
@@ -38,7 +39,7 @@ public record ArchiveTable(Optional<String> prefix, List<String> adopted, List<D
                 || kept.size() > MetadataLimits.DELETED_TOPICS_MAX) {
             partitions -= kept.removeFirst().topic().partitions().size();
         }
-        return new ArchiveTable(prefix, adopted, kept);
+        return new ArchiveTable(prefix, adopted, kept, restores.afterDeletion(topic));
     }
 
     /// A restored topic takes over the folder of a deleted one.
@@ -49,8 +50,12 @@ public record ArchiveTable(Optional<String> prefix, List<String> adopted, List<D
                 : without(one -> one.topic().archive().id().equals(folder));
     }
 
+    ArchiveTable with(RestoreLog changed) {
+        return new ArchiveTable(prefix, adopted, deleted, changed);
+    }
+
     ArchiveTable without(Predicate<DeletedArchive> gone) {
         return new ArchiveTable(
-                prefix, adopted, deleted.stream().filter(gone.negate()).toList());
+                prefix, adopted, deleted.stream().filter(gone.negate()).toList(), restores);
     }
 }

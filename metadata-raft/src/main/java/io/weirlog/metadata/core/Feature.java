@@ -87,6 +87,9 @@ public enum Feature {
     REPLICA_DIRECTORIES(
             4, "A broker that returns without one of its disks stays trusted with the replicas on the others."),
 
+    /// The metadata record each restore, and a restored topic may name the objects of another topic.
+    RECORDED_RESTORES(4, "A restore can choose a point in time, and its repetition revives nothing that was deleted."),
+
     /// A reassignment can name the partition epoch that it was planned from.
     MOVES_NAME_PARTITION_EPOCHS(
             4, "An automatic replacement of a replica never overrules a simultaneous reassignment."),

@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.weirlog.metadata.command.MetadataCommand.AlterAccess;
@@ -122,6 +123,9 @@ public final class FeatureGate {
                     CheckState _ -> FeatureRange.FIRST_LEVEL;
             case FenceBrokers _ -> 2;
             case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
+            case AlterArchive(var _, ArchiveRequest.RecordRestore _) -> Feature.RECORDED_RESTORES.since();
+            case AlterArchive(var _, ArchiveRequest.RestoreTopic restore)
+            when restore.origin().isPresent() -> Feature.RECORDED_RESTORES.since();
             case AlterArchive _ -> Feature.ARCHIVE.since();
             case AlterRebalance _ -> Feature.REBALANCING.since();
             case AlterAccess alter -> feature(alter.request()).since();

@@ -48,6 +48,15 @@ public final class MetadataLimits {
 
     public static final int ADOPTED_PREFIXES_MAX = 100;
 
+    /// The recorded restores of whole backups. The oldest is forgotten first.
+    public static final int RESTORES_MAX = 100;
+
+    /// The entries, and the deleted topics, that one restore remembers. No checkpoint has more of either.
+    public static final int RESTORE_ITEMS_MAX = 200_000;
+
+    /// The folders whose objects one restored topic may name.
+    public static final int ORIGIN_FOLDERS_MAX = 100;
+
     public static final int USERS_MAX = 10_000;
     public static final int TOKENS_MAX = 10_000;
     public static final int RULES_MAX = 50_000;

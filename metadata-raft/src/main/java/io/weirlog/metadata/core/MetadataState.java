@@ -7,6 +7,7 @@ import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.History;
@@ -227,12 +228,25 @@ public final class MetadataState {
             case MetadataEvent.ArchiveHeadChanged(var partition, var head) -> with(topics.archived(partition, head));
             case MetadataEvent.ArchivePrefixesChanged(var prefix, var adopted) ->
                 withArchives(new ArchiveTable(
-                        Optional.of(prefix), adopted, archives().deleted()));
+                        Optional.of(prefix),
+                        adopted,
+                        archives().deleted(),
+                        archives().restores()));
             case MetadataEvent.ArchivesForgotten(var upTo) ->
                 withArchives(archives().without(one -> one.index() <= upTo));
+            case MetadataEvent.RestoreAdvanced(var step) -> after(step);
             case MetadataEvent.ProducerIdsAllocated(var next) -> withNextProducerId(next);
             case MetadataEvent.AccessChanged(var change) ->
                 new MetadataState(index, nodes, topics, nextProducerId, access.evolve(change), requests);
+        };
+    }
+
+    private MetadataState after(RestoreStep step) {
+        var restores = archives().restores();
+        return switch (step) {
+            case RestoreStep.Begun begun -> withArchives(archives().with(restores.after(begun)));
+            case RestoreStep.Entries entries -> withArchives(archives().with(restores.after(entries)));
+            case RestoreStep.TopicFinished(var id) -> with(topics.restored(id));
         };
     }
 

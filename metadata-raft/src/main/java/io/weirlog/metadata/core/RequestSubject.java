@@ -104,6 +104,7 @@ final class RequestSubject {
         return switch (request) {
             case ArchiveRequest.RestoreTopic restore ->
                 "restore topic " + restore.topic().name();
+            case ArchiveRequest.RecordRestore _ -> "record a restore";
             case ArchiveRequest.UndeleteTopic undelete ->
                 "restore topic " + undelete.topic().name();
             case ArchiveRequest.Adopt(var prefix) -> "adopt " + prefix;

@@ -1,7 +1,11 @@
 package io.weirlog.metadata.core;
 
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicArchive;
@@ -10,9 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/// Creates topics that continue an archive. A folder of the archive has one owner at a time, so that one head decides
-/// which of a partition's objects are in use (A4).
+/// Creates topics that continue an archive, and records the steps of restores. Only one topic at a time uploads into a
+/// folder, so that one head decides which uploads may still be committed (A4).
 final class RestoreRules {
     /// The highest first epoch, which leaves room for later elections.
     static final int FIRST_EPOCH_MAX = Integer.MAX_VALUE - (1 << 24);
@@ -21,9 +26,10 @@ final class RestoreRules {
 
     static Decision restore(MetadataState state, ArchiveRequest.RestoreTopic request) {
         for (var prefix : state.archives().sweptPrefixes()) {
-            if (request.heads().values().stream()
-                    .flatMap(head -> head.manifestKey().stream())
-                    .anyMatch(key -> key.startsWith(prefix + "/"))) {
+            if (request.origin().isEmpty()
+                    && request.heads().values().stream()
+                            .flatMap(head -> head.manifestKey().stream())
+                            .anyMatch(key -> key.startsWith(prefix + "/"))) {
                 return ArchiveRules.invalid("this cluster deletes the unused objects of " + prefix
                         + ", so it cannot restore from that checkpoint");
             }
@@ -31,7 +37,72 @@ final class RestoreRules {
         if (request.nextProducerIdMin() > MetadataLimits.PRODUCER_IDS_END) {
             return ArchiveRules.invalid("the archive's producer ids are out of range");
         }
-        return create(state, request);
+        if (request.origin().isEmpty()) {
+            return create(state, request);
+        }
+        var origin = request.origin().get();
+        if (origin.folders().size() > MetadataLimits.ORIGIN_FOLDERS_MAX) {
+            return ArchiveRules.invalid(
+                    "a topic can have at most " + MetadataLimits.ORIGIN_FOLDERS_MAX + " restored ancestors");
+        }
+        boolean isOwn = state.archives().prefix().equals(Optional.of(origin.backup()));
+        return create(
+                state,
+                new ArchiveRequest.RestoreTopic(
+                        request.topic(),
+                        isOwn || isTaken(state, request.archiveId())
+                                ? request.topic().topicId()
+                                : request.archiveId(),
+                        request.heads(),
+                        request.firstEpoch(),
+                        request.nextProducerIdMin(),
+                        Optional.of(request.heads().isEmpty() ? origin : origin.withEndsOf(request.heads()))));
+    }
+
+    /// A deleted topic keeps its folder, because it may have more records than the checkpoint.
+    private static boolean isTaken(MetadataState state, TopicId folder) {
+        return Stream.concat(
+                        state.topics().byNames().stream(),
+                        state.archives().deleted().stream().map(DeletedArchive::topic))
+                .anyMatch(topic -> topic.archive().id().equals(folder));
+    }
+
+    static Decision record(MetadataState state, ArchiveRequest.RecordRestore request) {
+        var recorded = ArchiveRules.done(state, new MetadataEvent.RestoreAdvanced(request.step()));
+        return switch (request.step()) {
+            case RestoreStep.Begun _ -> recorded;
+            case RestoreStep.Entries entries -> addEntries(state, entries, request.change());
+            case RestoreStep.TopicFinished(var id) ->
+                state.topics().byId(id).isPresent()
+                        ? recorded
+                        : ArchiveRules.invalid("the topic was deleted during the restore");
+        };
+    }
+
+    private static Decision addEntries(MetadataState state, RestoreStep.Entries step, Optional<AccessRequest> change) {
+        var found = state.archives().restores().of(step.backup());
+        if (found.isEmpty()) {
+            return ArchiveRules.invalid("no restore from that backup has begun");
+        }
+        var restore = found.get();
+        long known = step.fingerprints().stream().filter(restore::hasEntry).count();
+        if (restore.hasAllEntries() || (known == step.fingerprints().size() && !step.last())) {
+            return ArchiveRules.done(state);
+        }
+        if (known > 0 && change.isPresent()) {
+            return ArchiveRules.invalid("another restore from that backup is running");
+        }
+        if (restore.entries().size() + step.fingerprints().size() > MetadataLimits.RESTORE_ITEMS_MAX) {
+            return ArchiveRules.invalid("a restore can add at most " + MetadataLimits.RESTORE_ITEMS_MAX + " entries");
+        }
+        var changed =
+                change.map(request -> AccessChanges.alter(state, request)).orElseGet(() -> ArchiveRules.done(state));
+        if (changed.reply() instanceof MetadataReply.Rejected) {
+            return changed;
+        }
+        var events = new ArrayList<>(changed.events());
+        events.add(new MetadataEvent.RestoreAdvanced(step));
+        return new Decision(events, changed.reply());
     }
 
     static Decision undelete(MetadataState state, ArchiveRequest.UndeleteTopic request) {
@@ -53,7 +124,8 @@ final class RestoreRules {
         var archive = source.archive();
         return create(
                 state,
-                new ArchiveRequest.RestoreTopic(request.topic(), archive.id(), archive.heads(), lastEpoch.next(), 0));
+                new ArchiveRequest.RestoreTopic(
+                        request.topic(), archive.id(), archive.heads(), lastEpoch.next(), 0, archive.origin()));
     }
 
     private static Decision create(MetadataState state, ArchiveRequest.RestoreTopic request) {
@@ -71,7 +143,7 @@ final class RestoreRules {
                 .toList();
         var heads = new TreeMap<>(request.heads());
         heads.replaceAll((_, head) -> head.withoutBacklog().withVersion(state.index()));
-        var archive = new TopicArchive(heads.isEmpty() ? topic.id() : request.archiveId(), heads);
+        var archive = new TopicArchive(heads.isEmpty() ? topic.id() : request.archiveId(), heads, request.origin());
         var events = new ArrayList<MetadataEvent>();
         events.add(new MetadataEvent.TopicCreated(
                 new TopicImage(topic.name(), topic.id(), partitions, topic.configs(), archive)));
@@ -93,7 +165,7 @@ final class RestoreRules {
             return Optional.empty();
         }
         if (!TopicConfigs.effective(topic.configs()).isTiered()
-                || topic.topicId().equals(request.archiveId())) {
+                || (request.origin().isEmpty() && topic.topicId().equals(request.archiveId()))) {
             return Optional.of("a topic that continues an archive needs a new id, " + TopicConfigs.REMOTE_STORAGE_ENABLE
                     + "=true and no compaction");
         }

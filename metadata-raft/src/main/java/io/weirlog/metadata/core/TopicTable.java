@@ -10,7 +10,6 @@ import io.weirlog.metadata.access.CapacitySubject;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.PartitionImage;
-import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.AbstractCollection;
 import java.util.Collection;
@@ -219,9 +218,17 @@ public final class TopicTable {
     TopicTable configured(TopicId id, Map<String, String> configs) {
         var topic = existing(id).withConfigs(configs);
         if (!TopicConfigs.effective(configs).isArchived()) {
-            topic = topic.withArchive(TopicArchive.empty(topic.archive().id()));
+            topic = topic.withArchive(topic.archive().withHeads(Map.of()));
+        }
+        if (!TopicConfigs.effective(configs).booleanValue(TopicConfigs.IMPORTING)) {
+            topic = topic.withArchive(topic.archive().withRestoreFinished());
         }
         return with(topic, loads, partitionCount, leaderless);
+    }
+
+    TopicTable restored(TopicId id) {
+        var topic = existing(id);
+        return with(topic.withArchive(topic.archive().withRestoreFinished()), loads, partitionCount, leaderless);
     }
 
     TopicTable archived(TopicPartition partition, ArchiveHead head) {

@@ -11,6 +11,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.command.Election;
 import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
@@ -98,6 +99,9 @@ class EventCodecTest {
                 new MetadataEvent.ArchiveHeadChanged(new TopicPartition(TOPIC, 2), CodecTest.head("a/b")),
                 new MetadataEvent.ArchivePrefixesChanged("new", List.of("old")),
                 new MetadataEvent.ArchivesForgotten(0),
+                new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", 5)),
+                new MetadataEvent.RestoreAdvanced(new RestoreStep.Entries("old", List.of(-1L, 2L), true)),
+                new MetadataEvent.RestoreAdvanced(new RestoreStep.TopicFinished(TOPIC)),
                 new MetadataEvent.RebalanceChanged(CodecTest.REBALANCE),
                 new MetadataEvent.PartitionChanged(TOPIC, "topic", PARTITION, Optional.empty())));
         AccessExamples.events().forEach(event -> examples.add(new MetadataEvent.AccessChanged(event)));

@@ -11,16 +11,20 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.TopicOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ArchiveRulesTest {
@@ -137,6 +141,53 @@ class ArchiveRulesTest {
         cluster.accepted(command(new ArchiveRequest.Claim("late")));
         assertEquals(List.of("own", "old"), cluster.state().archives().sweptPrefixes());
         refuse(restore("v", heads), "deletes the unused objects");
+    }
+
+    @Test
+    void aRecordedRestoreKeepsItsEndsAndLeavesADeletedTopicItsFolder() throws Exception {
+        var source = new TopicId(new UUID(9, 9));
+        var origin = Optional.of(new TopicOrigin("old", 7, source, "t", Map.of(), List.of(source), false));
+        Supplier<ArchiveRequest> restore = () -> new ArchiveRequest.RestoreTopic(
+                topic("t"), source, Map.of(0, head("old/m", 5, 99)), FIRST.next(), 0, origin);
+        cluster.accepted(Commands.delete("t"));
+        refuse(restore.get(), "feature level 4");
+        beginRestore();
+        cluster.accepted(command(restore.get()));
+        assertEquals(source, cluster.topic().archive().id());
+        assertEquals(
+                new Offset(5), cluster.topic().archive().origin().orElseThrow().end(0));
+        cluster.accepted(alter(Map.of("importing", "false")));
+        var first = cluster.topic().id();
+        cluster.accepted(Commands.delete("t"));
+        assertEquals(
+                Set.of(source.value()),
+                cluster.state().archives().restores().of("old").orElseThrow().deletedTopics());
+
+        cluster.accepted(command(restore.get()));
+        assertEquals(cluster.topic().id(), cluster.topic().archive().id());
+        assertSnapshotHasAll();
+        cluster.accepted(command(new ArchiveRequest.UndeleteTopic(topic("u"), first)));
+    }
+
+    @Test
+    void aRestoreAddsAnEntryOnlyOnce() throws Exception {
+        var add = new ArchiveRequest.RecordRestore(
+                new RestoreStep.Entries("old", List.of(1L), false), Optional.of(new AccessRequest.CreateRole("r")));
+        refuse(add, "feature level 4");
+        beginRestore();
+        cluster.accepted(command(add));
+        cluster.accepted(new MetadataCommand.AlterAccess(Commands.request(), new AccessRequest.DeleteRole("r")));
+        for (var step : List.of(new RestoreStep.Begun("old", 8), new RestoreStep.Entries("old", List.of(), true))) {
+            cluster.accepted(command(new ArchiveRequest.RecordRestore(step, Optional.empty())));
+            cluster.accepted(command(add));
+            assertFalse(cluster.state().access().roles().exists("r"));
+            assertSnapshotHasAll();
+        }
+    }
+
+    private void beginRestore() {
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.accepted(command(new ArchiveRequest.RecordRestore(new RestoreStep.Begun("old", 7), Optional.empty())));
     }
 
     private void assertSnapshotHasAll() throws Exception {

@@ -68,7 +68,8 @@ public final class ArchiveSweeper {
         }
         forgetDeletedTopics(floor, current);
         // The floor alone would do, unless the controllers were put back from an older copy.
-        var sweep = new Sweep(List.of(Heads.of(floor), Heads.of(current)), Recovered.of(current));
+        var sweep = new Sweep(
+                List.of(Heads.of(floor), Heads.of(current)), Recovered.of(current), new SharedObjects(floor, current));
         for (var prefix : floor.state().archives().sweptPrefixes()) {
             if (!sparedPrefixes.contains(prefix)) {
                 sweep.cluster(prefix, floor.archivePrefix().equals(Optional.of(prefix)));
@@ -142,11 +143,13 @@ public final class ArchiveSweeper {
     private final class Sweep {
         private final List<Heads> roots;
         private final Recovered recovered;
+        private final SharedObjects shared;
         private long deleted;
         private int failuresInARow;
         private @Nullable IOException firstFailure;
 
-        Sweep(List<Heads> roots, Recovered recovered) {
+        Sweep(List<Heads> roots, Recovered recovered, SharedObjects shared) {
+            this.shared = shared;
             this.recovered = recovered;
             this.roots = roots;
         }
@@ -156,13 +159,17 @@ public final class ArchiveSweeper {
             forEachFolder(
                     ArchiveKey.topicsFolder(prefix),
                     (topicFolder, archiveId) -> forEachFolder(topicFolder, (folder, number) -> {
-                        if (number.matches("[0-9]{1,9}")) {
+                        if (number.matches("[0-9]{1,9}") && !shared.isPinned(archiveId)) {
                             partition(
                                     folder,
                                     isOwn,
                                     isOwn ? recovered.firstSweptVersion(archiveId) : 0,
-                                    roots.stream()
-                                            .map(heads -> heads.inUse(archiveId, Integer.parseInt(number), source))
+                                    Stream.concat(
+                                                    roots.stream()
+                                                            .map(heads -> heads.inUse(
+                                                                    archiveId, Integer.parseInt(number), source)),
+                                                    shared.headsNaming(archiveId, Integer.parseInt(number))
+                                                            .map(head -> ObjectsInUse.sharedBy(head, source)))
                                             .toList());
                         }
                     }));

@@ -29,6 +29,11 @@ final class ObjectsInUse {
         this.source = source;
     }
 
+    /// Returns the objects that a head names in a folder into which its topic does not upload.
+    static ObjectsInUse sharedBy(ArchiveHead head, Manifest.Source source) {
+        return new ObjectsInUse(Optional.of(head.withVersion(Long.MAX_VALUE)), Long.MAX_VALUE, source);
+    }
+
     /// Whether an upload of this cluster may have been, or may still be, committed after this index.
     boolean mayBeCommitted(ArchiveKey key) {
         return head.isPresent() ? key.version() >= head.get().version() : key.version() > index;

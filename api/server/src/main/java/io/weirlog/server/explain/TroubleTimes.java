@@ -174,6 +174,7 @@ public final class TroubleTimes implements MetadataListener {
                         MetadataEvent.ArchiveHeadChanged _,
                         MetadataEvent.ArchivePrefixesChanged _,
                         MetadataEvent.ArchivesForgotten _,
+                        MetadataEvent.RestoreAdvanced _,
                         MetadataEvent.SettingsChanged _,
                         MetadataEvent.GenerationsChanged _,
                         MetadataEvent.DirectoriesAssigned _,

@@ -93,8 +93,9 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                                     assign(image, topic, changed.partition().partition()));
                 case MetadataEvent.ArchiveHeadChanged(var id, var _) ->
                     image.topic(id.topicId()).ifPresent(topic -> assign(image, topic, id.partition()));
-                case MetadataEvent.ArchivePrefixesChanged _, MetadataEvent.ArchivesForgotten _ ->
-                    LOG.debug("the archive's folders changed");
+                case MetadataEvent.ArchivePrefixesChanged _,
+                        MetadataEvent.ArchivesForgotten _,
+                        MetadataEvent.RestoreAdvanced _ -> LOG.debug("the archive's folders changed");
                 case MetadataEvent.RebalanceChanged(var rebalance) ->
                     LOG.debug("the rebalance is {}", rebalance.state());
                 case MetadataEvent.ProducerIdsAllocated(var next) ->

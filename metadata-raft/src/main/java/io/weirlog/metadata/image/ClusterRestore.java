@@ -1,0 +1,24 @@
+package io.weirlog.metadata.image;
+
+import java.util.UUID;
+import org.pcollections.TreePSet;
+
+/// The progress of the restore of a whole backup. Each topic has its own in its [TopicOrigin].
+///
+/// @param entries fingerprints of the users, tokens, roles, rules, quotas and settings that are back; empty once all
+/// are
+/// @param deletedTopics the backup's ids of the topics that were restored and later deleted
+public record ClusterRestore(
+        String backup,
+        long checkpointMillis,
+        TreePSet<Long> entries,
+        boolean hasAllEntries,
+        TreePSet<UUID> deletedTopics) {
+    public static ClusterRestore begun(String backup, long checkpointMillis) {
+        return new ClusterRestore(backup, checkpointMillis, TreePSet.empty(), false, TreePSet.empty());
+    }
+
+    public boolean hasEntry(long fingerprint) {
+        return hasAllEntries || entries.contains(fingerprint);
+    }
+}
