@@ -1,5 +1,6 @@
 package io.weirlog.log.archive;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> epochs) {
     public static final Manifest EMPTY = new Manifest(List.of(), List.of(), List.of());
 
+    /// The number of objects in a full page.
+    public static final int PAGE_ENTRIES = 256;
+
     public record Entry(ArchivedObject object, long uploadedMillis) {
         /// Returns the time from which retention counts. The upload replaces a record time that is missing or ahead.
         public long timeMillis(long nowMillis) {
@@ -33,6 +37,10 @@ public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> e
 
     /// The key of a page, with the range, the total size and the latest time of its objects.
     public record Page(String key, Offset start, Offset end, long sizeBytes, long latestTimestampMillis) {
+        public OffsetRange offsets() {
+            return new OffsetRange(start, end);
+        }
+
         public List<Entry> entries(Source source) throws IOException {
             var content = source.read(key);
             if (content.entries.isEmpty() || !content.describeEntries(key).equals(this)) {
@@ -48,6 +56,16 @@ public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> e
     @FunctionalInterface
     public interface Source {
         Manifest read(String key) throws IOException;
+
+        /// Reads the manifest of a head that has records.
+        default Manifest read(ArchiveHead head) throws IOException {
+            var key = head.manifestKey().orElseThrow();
+            var manifest = read(key);
+            if (!manifest.end().equals(head.end())) {
+                throw new DamagedObjectException(key, "it ends at offset " + manifest.end() + ", not " + head.end());
+            }
+            return manifest;
+        }
 
         static Source of(ObjectStore store) {
             return key -> {
@@ -163,13 +181,22 @@ public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> e
         return new Manifest(List.of(), entries, List.of());
     }
 
+    /// Returns a hash of the entries' keys and sizes. A page with this hash in its name can be compared with a listing
+    /// without being read.
+    public long digest() {
+        return entries.stream()
+                .map(Entry::object)
+                .mapToLong(object -> FolderListing.hash(object.key(), object.sizeBytes()))
+                .sum();
+    }
+
     /// Returns this manifest after [#entriesAsPage] was stored under `key`.
     public Manifest withEntriesIn(String key) {
         return new Manifest(
                 Stream.concat(pages.stream(), Stream.of(describeEntries(key))).toList(), List.of(), epochs);
     }
 
-    private Page describeEntries(String key) {
+    Page describeEntries(String key) {
         return new Page(
                 key,
                 entries.getFirst().object().start(),

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 /// Encodes manifests and their pages. Integers are big-endian, and a key is a 16-bit length followed by ASCII.
 ///
 /// ```
-/// magic "WLMF" | version: 1 (4)
+/// magic "WLMF" | version: 1, or 2 if an entry is a gap (4)
 /// count (4) | pages:   key, start (8), end (8), bytes (8), latest time (8)
 /// count (4) | entries: key, start (8), end (8), bytes (8), footer bytes (4), latest time (8), upload time (8)
 /// count (4) | epochs:  epoch (4), start (8)
@@ -27,6 +27,7 @@ public final class ManifestCodec {
 
     private static final int MAGIC = 0x574c_4d46;
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_GAPS = 2;
 
     private ManifestCodec() {}
 
@@ -35,7 +36,8 @@ public final class ManifestCodec {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         out.writeInt(MAGIC);
-        out.writeInt(VERSION);
+        out.writeInt(
+                manifest.entries().stream().anyMatch(entry -> entry.object().isGap()) ? VERSION_WITH_GAPS : VERSION);
         out.writeInt(manifest.pages().size());
         for (var page : manifest.pages()) {
             writeRange(out, page.key(), page.start(), page.end(), page.sizeBytes());
@@ -77,8 +79,8 @@ public final class ManifestCodec {
             throw new DamagedObjectException("the manifest's magic or checksum is wrong");
         }
         int version = buffer.getInt();
-        if (version != VERSION) {
-            throw new DamagedObjectException("the manifest has version " + version + ", not " + VERSION);
+        if (version != VERSION && version != VERSION_WITH_GAPS) {
+            throw new DamagedObjectException("the manifest has the unknown version " + version);
         }
         try {
             return read(new DataInputStream(new ByteArrayInputStream(bytes, Long.BYTES, length - Long.BYTES)));

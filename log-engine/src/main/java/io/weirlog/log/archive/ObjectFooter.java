@@ -25,7 +25,7 @@ public record ObjectFooter(Offset start, Offset end, List<Block> blocks, List<Ab
     private static final int VERSION = 1;
     private static final int HEAD_BYTES = 24;
     private static final int ENTRY_BYTES = 32;
-    private static final int TAIL_BYTES = 16;
+    static final int TAIL_BYTES = 16;
 
     /// Whole batches, which are downloaded and validated together. A time is −1 if no record has one.
     ///

@@ -5,11 +5,15 @@ import io.weirlog.record.MalformedBatchException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /// Reads one object, with one blocking request for the footer and one for each block. Wrong bytes are a
 /// [DamagedObjectException]. Thread-safe.
 public final class ObjectReader {
+    /// Far above what an upload writes. It bounds the memory that a damaged length can claim.
+    private static final int FOOTER_BYTES_MAX = 16 << 20;
+
     private final ObjectStore store;
     private final String key;
     private final ObjectFooter footer;
@@ -26,19 +30,42 @@ public final class ObjectReader {
         this.footer = footer;
     }
 
-    /// Downloads the footer and compares it with the manifest's entry.
+    /// Downloads the footer and compares it with the manifest's entry. A gap has no blocks.
     public static ObjectReader open(ObjectStore store, ArchivedObject object) throws IOException {
-        var bytes = store.read(object.key(), object.sizeBytes() - object.footerBytes(), object.footerBytes());
-        ObjectFooter footer;
-        try {
-            footer = ObjectFooter.decode(bytes);
-        } catch (DamagedObjectException e) {
-            throw new DamagedObjectException(object.key(), String.valueOf(e.getMessage()));
+        if (object.isGap()) {
+            return new ObjectReader(
+                    store, object.key(), new ObjectFooter(object.start(), object.end(), List.of(), List.of()));
         }
+        var footer = readFooter(store, object.key(), object.sizeBytes(), object.footerBytes());
         if (!footer.describe(object.key()).equals(object)) {
             throw new DamagedObjectException(object.key(), "the footer does not match the manifest");
         }
         return new ObjectReader(store, object.key(), footer);
+    }
+
+    /// Describes an object that no manifest lists, with two requests.
+    static ArchivedObject describe(ObjectStore store, String key, long sizeBytes) throws IOException {
+        int footerBytes = ByteBuffer.wrap(
+                        store.read(key, Math.max(0, sizeBytes - ObjectFooter.TAIL_BYTES), Integer.BYTES))
+                .getInt();
+        if (footerBytes <= 0 || footerBytes > Math.min(sizeBytes, FOOTER_BYTES_MAX)) {
+            throw new DamagedObjectException(key, "the footer has a wrong length");
+        }
+        var object = readFooter(store, key, sizeBytes, footerBytes).describe(key);
+        if (object.sizeBytes() != sizeBytes || !object.start().isBefore(object.end())) {
+            throw new DamagedObjectException(key, "the footer does not match the object");
+        }
+        return object;
+    }
+
+    private static ObjectFooter readFooter(ObjectStore store, String key, long sizeBytes, int footerBytes)
+            throws IOException {
+        var bytes = store.read(key, sizeBytes - footerBytes, footerBytes);
+        try {
+            return ObjectFooter.decode(bytes);
+        } catch (DamagedObjectException e) {
+            throw new DamagedObjectException(key, String.valueOf(e.getMessage()));
+        }
     }
 
     public String key() {

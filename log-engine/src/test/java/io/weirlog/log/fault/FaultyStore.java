@@ -17,8 +17,6 @@ import java.util.function.BiFunction;
 
 /// An object store in memory whose calls fail as a test says. Its pages are short, so that callers must follow tokens.
 public final class FaultyStore implements ObjectStore {
-    private static final int PAGE_ENTRIES_MAX = 3;
-
     public enum Call {
         PUT,
         GET,
@@ -42,6 +40,11 @@ public final class FaultyStore implements ObjectStore {
     private final Queue<Runnable> late = new ConcurrentLinkedQueue<>();
     private final AtomicIntegerArray calls = new AtomicIntegerArray(Call.values().length);
     private volatile BiFunction<Call, String, Fault> faults = (_, _) -> Fault.NONE;
+    private volatile int pageEntriesMax = 3;
+
+    public void listInPagesOf(int entries) {
+        pageEntriesMax = entries;
+    }
 
     /// Sets the function that gets each call with its key. It runs without a lock, so it may block to stall the call.
     public void inject(BiFunction<Call, String, Fault> decision) {
@@ -97,7 +100,7 @@ public final class FaultyStore implements ObjectStore {
         var entries = new ArrayList<Entry>();
         var folders = new ArrayList<String>();
         var after = token.orElse(folder);
-        while (entries.size() + folders.size() < PAGE_ENTRIES_MAX) {
+        while (entries.size() + folders.size() < pageEntriesMax) {
             var next = objects.higherEntry(after);
             if (next == null || !next.getKey().startsWith(folder)) {
                 return new Page(entries, folders, Optional.empty());

@@ -97,6 +97,8 @@ public enum Feature {
     /// The metadata have a history with an identity, and recover when they went back (M5, M6).
     HISTORY(4, "Metadata that went back are noticed: ids and epochs do not repeat, and the brokers' logs are adopted."),
 
+    /// A manifest of the archive may have gaps, which older versions cannot read.
+    ARCHIVE_GAPS(4, "Archived records that the store has lost can be given up, without deleting the earlier ones."),
     /// The metadata keep the ids of the topics that were deleted last (M3).
     DELETED_TOPICS_ARE_REMEMBERED(
             3, "A broker that was away when a topic was deleted deletes the topic's logs when it returns."),

@@ -1,6 +1,7 @@
 package io.weirlog.server.archive;
 
 import io.weirlog.common.Backoff;
+import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ObjectWriter;
 import io.weirlog.server.config.ArchiveConfig;
 
@@ -11,15 +12,13 @@ import io.weirlog.server.config.ArchiveConfig;
 /// @param roundsMax how many rounds a broker runs at once
 public record UploadConfig(
         long intervalMillis, int roundBytes, int blockBytes, int pageEntries, int roundsMax, Backoff retry) {
-    private static final int PAGE_ENTRIES = 256;
-
     public static UploadConfig of(ArchiveConfig config) {
         long intervalMillis = config.interval().toMillis();
         return new UploadConfig(
                 intervalMillis,
                 config.roundBytes(),
                 ObjectWriter.BLOCK_BYTES,
-                PAGE_ENTRIES,
+                Manifest.PAGE_ENTRIES,
                 config.uploadThreads(),
                 new Backoff(200, Math.clamp(intervalMillis, 2_000, 30_000)));
     }

@@ -6,7 +6,6 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.ArchiveKey;
-import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ManifestCodec;
 import io.weirlog.log.store.ObjectStore;
@@ -64,12 +63,8 @@ final class UploadRound {
     }
 
     private void readManifest(PartitionLog log) throws IOException {
-        var key = base.manifestKey();
-        if (key.isPresent()) {
-            manifest = Manifest.Source.of(ports.store()).read(key.get());
-            if (!manifest.end().equals(end)) {
-                throw new DamagedObjectException(key.get(), "it ends at offset " + manifest.end() + ", not " + end);
-            }
+        if (base.contents().isPresent()) {
+            manifest = Manifest.Source.of(ports.store()).read(base);
         } else {
             harmlessDeletesEnd = log.compaction().deletes().end();
         }
@@ -92,7 +87,9 @@ final class UploadRound {
         manifest = manifest.plus(new Manifest.Entry(object, ports.clock().wallMillis()), upload.epochs());
         end = object.end();
         if (manifest.entries().size() >= config.pageEntries()) {
-            manifest = manifest.withEntriesIn(put(ArchiveKey.Kind.PAGE, manifest.entriesAsPage()));
+            // The digest covers the new object's random key, so this key is new too.
+            var name = new ArchiveKey(base.version(), manifest.digest(), ArchiveKey.Kind.PAGE);
+            manifest = manifest.withEntriesIn(put(name.in(target.folder()), manifest.entriesAsPage()));
         }
         // A new backup must also reach as far as the one that it replaces.
         boolean goesOn = target.compacted() && (end.isBefore(limit) || end.isBefore(log.activeSegmentStart()));
@@ -120,7 +117,7 @@ final class UploadRound {
         var oldest = kept.get().oldest();
         start = later(start, oldest.object().start());
         var contents = new ArchiveHead.Contents(
-                put(ArchiveKey.Kind.MANIFEST, manifest.from(start)),
+                put(newKey(ArchiveKey.Kind.MANIFEST), manifest.from(start)),
                 kept.get().sizeBytes(),
                 wallMillis,
                 oldest.object().end(),
@@ -130,8 +127,7 @@ final class UploadRound {
         return new ArchiveHead(start, end, lastEpoch, base.version(), Optional.of(contents), backlogEnd);
     }
 
-    private String put(ArchiveKey.Kind kind, Manifest content) throws IOException {
-        var key = newKey(kind);
+    private String put(String key, Manifest content) throws IOException {
         ports.store().put(key, ObjectStore.Body.of(ManifestCodec.encode(content)));
         return key;
     }

@@ -1,0 +1,184 @@
+package io.weirlog.log.archive;
+
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.Offset;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.store.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// Compares what a head names with what the store has. It blocks, changes nothing, and needs no cluster. A failure of
+/// the store is thrown, and never counts as a loss.
+///
+/// A run holds the manifest, one page, and eight bytes for each object in the partition's folder.
+public final class ArchiveCheck {
+    /// So many objects that the listing lacks are also requested, which tells missing ones from damaged ones.
+    private static final int PROBES_MAX = 100;
+
+    public enum Depth {
+        /// Compares keys and sizes with the listing. It reads a page only if the listing differs from its digest.
+        LISTING,
+        /// Compares with the listing, and reads every page.
+        PAGES,
+        /// Reads every page and footer.
+        FOOTERS,
+        /// Reads and validates every byte.
+        CONTENT
+    }
+
+    /// Receives the findings in the order of their offsets.
+    @FunctionalInterface
+    public interface Listener {
+        void lost(Loss loss);
+
+        /// Reports further objects as done, whether they are sound or not.
+        default void checked(long objects, long bytes) {}
+
+        /// Reports records that were given up earlier.
+        default void gap(OffsetRange offsets) {}
+    }
+
+    private final ObjectStore store;
+    private final Manifest.Source source;
+    private final Depth depth;
+    private final Listener listener;
+
+    public ArchiveCheck(ObjectStore store, Depth depth, Listener listener) {
+        this.store = store;
+        this.source = Manifest.Source.of(store);
+        this.depth = depth;
+        this.listener = listener;
+    }
+
+    public static List<Loss> losses(ObjectStore store, ArchiveHead head, Depth depth) throws IOException {
+        var losses = new ArrayList<Loss>();
+        new ArchiveCheck(store, depth, losses::add).run(head);
+        return losses;
+    }
+
+    /// Checks a whole head. The objects behind a lost manifest or page stay unchecked.
+    public void run(ArchiveHead head) throws IOException {
+        if (head.contents().isPresent()) {
+            run(head, new OffsetRange(head.start(), head.end()));
+        }
+    }
+
+    /// Checks what a reader of these offsets needs.
+    public void run(ArchiveHead head, OffsetRange offsets) throws IOException {
+        run(head, List.of(offsets));
+    }
+
+    /// Checks what the readers of several ranges need, and each object only once.
+    public void run(ArchiveHead head, List<OffsetRange> ranges) throws IOException {
+        if (head.contents().isEmpty() || ranges.isEmpty()) {
+            return;
+        }
+        var all = new OffsetRange(head.start(), head.end());
+        var manifest = Loss.attempt(
+                () -> source.read(head),
+                problem -> listener.lost(new Loss(head.manifestKey().orElseThrow(), all, problem)));
+        if (manifest.isPresent()) {
+            var run = new Run(
+                    head.start(),
+                    manifest.get().pages(),
+                    offsets -> offsets.overlaps(all) && ranges.stream().anyMatch(offsets::overlaps));
+            for (var page : manifest.get().pages()) {
+                run.check(page);
+            }
+            for (var entry : manifest.get().entries()) {
+                run.check(entry.object());
+            }
+        }
+    }
+
+    /// Checks the objects of a draft. Its holes are reported as gaps.
+    public void run(ManifestDraft draft) throws IOException {
+        var run = new Run(draft.start(), List.of(), _ -> true);
+        for (var object : draft.objects()) {
+            run.check(object);
+        }
+    }
+
+    private final class Run {
+        private final Offset start;
+        private final List<Manifest.Page> pages;
+        private final Predicate<OffsetRange> wanted;
+
+        /// A restored topic has objects in the folders of former clusters.
+        private final Map<String, FolderListing> listings = new HashMap<>();
+
+        private int probes;
+
+        Run(Offset start, List<Manifest.Page> pages, Predicate<OffsetRange> wanted) {
+            this.start = start;
+            this.pages = pages;
+            this.wanted = wanted;
+        }
+
+        void check(Manifest.Page page) throws IOException {
+            if (!wanted.test(page.offsets())) {
+                return;
+            }
+            var proven = depth == Depth.LISTING ? listing(page.key()).provenObjects(page) : Optional.<Integer>empty();
+            if (proven.isPresent()) {
+                listener.checked(proven.get(), page.sizeBytes());
+                return;
+            }
+            var entries = Loss.attempt(() -> page.entries(source), problems(page.key(), page.offsets()));
+            for (var entry : entries.orElse(List.of())) {
+                check(entry.object());
+            }
+        }
+
+        void check(ArchivedObject object) throws IOException {
+            if (!wanted.test(object.offsets())) {
+                return;
+            }
+            if (object.isGap()) {
+                listener.gap(object.offsets());
+                return;
+            }
+            var problems = problems(object.key(), object.offsets());
+            boolean lists = depth == Depth.LISTING || depth == Depth.PAGES;
+            if (!lists || !listing(object.key()).has(object)) {
+                if (lists && ++probes > PROBES_MAX) {
+                    problems.accept(
+                            "the store lists no object " + object.key() + " of " + object.sizeBytes() + " bytes");
+                } else {
+                    var _ = Loss.attempt(() -> read(object), problems);
+                }
+            }
+            listener.checked(1, object.sizeBytes());
+        }
+
+        private ObjectReader read(ArchivedObject object) throws IOException {
+            var reader = ObjectReader.open(store, object);
+            if (depth == Depth.CONTENT) {
+                for (var block : reader.footer().blocks()) {
+                    reader.copy(block, _ -> {});
+                }
+            }
+            return reader;
+        }
+
+        private Consumer<String> problems(String key, OffsetRange offsets) {
+            return problem -> listener.lost(Loss.from(start, key, offsets, problem));
+        }
+
+        private FolderListing listing(String key) throws IOException {
+            var folder = ArchiveKey.folderOf(key);
+            var listing = listings.get(folder);
+            if (listing == null) {
+                listing = new FolderListing(store, folder, pages);
+                listings.put(folder, listing);
+            }
+            return listing;
+        }
+    }
+}

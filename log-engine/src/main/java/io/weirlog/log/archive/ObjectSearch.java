@@ -1,0 +1,146 @@
+package io.weirlog.log.archive;
+
+import io.weirlog.common.TopicId;
+import io.weirlog.log.store.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Collects the objects that a lost manifest or page may have listed. Other manifests and pages describe most of them,
+/// and the footers the rest. It holds a few hundred bytes for each object in the folder.
+final class ObjectSearch {
+    /// Each manifest repeats most of its predecessor, so a few on each side of the lost one are enough.
+    private static final int MANIFESTS_MAX = 8;
+
+    private final ObjectStore store;
+    private final Manifest.Source source;
+    private final String folder;
+    private final long versionMax;
+    private final long nowMillis;
+    private final Map<String, Manifest.Entry> described = new TreeMap<>();
+    private final Set<String> committed = new HashSet<>();
+    private final Set<String> readKeys = new HashSet<>();
+    private final Map<String, Candidate> found = new TreeMap<>();
+
+    /// @param isOwn whether it lies in the lost manifest's folder. The versions of different folders are unrelated
+    /// @param wasCommitted whether a later upload has built on it
+    record Candidate(Manifest.Entry entry, boolean isOwn, long version, boolean wasCommitted) {
+        ArchivedObject object() {
+            return entry.object();
+        }
+    }
+
+    /// Searches the folder of a manifest for the objects that were uploaded no later than it.
+    ///
+    /// @param nowMillis replaces the time of an upload that no manifest knows
+    ObjectSearch(ObjectStore store, String manifestKey, long nowMillis) throws IOException {
+        this.store = store;
+        this.source = Manifest.Source.of(store);
+        this.folder = ArchiveKey.folderOf(manifestKey);
+        this.versionMax = version(manifestKey);
+        this.nowMillis = nowMillis;
+        search(folder, versionMax);
+        described.forEach((key, entry) -> {
+            if (!key.startsWith(folder)) {
+                found.put(key, new Candidate(entry, false, version(key), true));
+            }
+        });
+    }
+
+    List<Candidate> candidates() {
+        return List.copyOf(found.values());
+    }
+
+    /// Adds the partition's objects in the folders of other clusters, where a restored topic has its older records.
+    ///
+    /// @param archiveIds further topics whose objects it may name
+    void widen(Collection<TopicId> archiveIds) throws IOException {
+        var partition = folder.substring(folder.lastIndexOf('/', folder.length() - 2) + 1);
+        var paths = new TreeSet<>(List.of(folder.substring(folder.indexOf('/') + 1)));
+        archiveIds.forEach(id -> paths.add(ArchiveKey.topicFolder("", id).substring(1) + partition));
+        store.forEachPage("", page -> {
+            for (var cluster : page.folders()) {
+                for (var path : paths) {
+                    if (!folder.equals(cluster + path)) {
+                        search(cluster + path, Long.MAX_VALUE);
+                    }
+                }
+            }
+        });
+    }
+
+    private void search(String searched, long latest) throws IOException {
+        var listed = new ArrayList<ObjectStore.Entry>();
+        store.forEachPage(searched, page -> listed.addAll(page.objects()));
+        var manifests = ofKind(listed, ArchiveKey.Kind.MANIFEST);
+        int earlier = (int)
+                manifests.stream().filter(one -> version(one.key()) <= latest).count();
+        for (var manifest : manifests.subList(
+                Math.max(0, earlier - MANIFESTS_MAX), Math.min(manifests.size(), earlier + MANIFESTS_MAX))) {
+            read(manifest.key());
+        }
+        for (var page : ofKind(listed, ArchiveKey.Kind.PAGE)) {
+            read(page.key());
+        }
+        for (var object : ofKind(listed, ArchiveKey.Kind.RECORDS)) {
+            var key = object.key();
+            if (version(key) <= latest && !found.containsKey(key)) {
+                describe(object)
+                        .ifPresent(entry -> found.put(
+                                key,
+                                new Candidate(entry, searched.equals(folder), version(key), committed.contains(key))));
+            }
+        }
+    }
+
+    private Optional<Manifest.Entry> describe(ObjectStore.Entry object) throws IOException {
+        var known = described.get(object.key());
+        return known != null
+                ? Optional.of(known)
+                : Loss.attempt(() ->
+                        new Manifest.Entry(ObjectReader.describe(store, object.key(), object.sizeBytes()), nowMillis));
+    }
+
+    private void read(String key) throws IOException {
+        if (!readKeys.add(key)) {
+            return;
+        }
+        var manifest = Loss.attempt(() -> source.read(key)).orElse(Manifest.EMPTY);
+        long version = version(key);
+        for (var entry : manifest.entries()) {
+            var object = entry.object();
+            if (!object.isGap()) {
+                described.put(object.key(), entry);
+                if (version(object.key()) < version) {
+                    committed.add(object.key());
+                }
+            } else if (key.startsWith(folder) && version <= versionMax) {
+                found.put(object.offsets().toString(), new Candidate(entry, true, version, true));
+            }
+        }
+        for (var page : manifest.pages()) {
+            read(page.key());
+        }
+    }
+
+    private static List<ObjectStore.Entry> ofKind(List<ObjectStore.Entry> listed, ArchiveKey.Kind kind) {
+        return listed.stream()
+                .filter(one -> ArchiveKey.parse(one.key())
+                        .filter(name -> name.kind() == kind)
+                        .isPresent())
+                .sorted(Comparator.comparingLong(one -> version(one.key())))
+                .toList();
+    }
+
+    private static long version(String key) {
+        return ArchiveKey.parse(key).map(ArchiveKey::version).orElse(0L);
+    }
+}

@@ -1,0 +1,106 @@
+package io.weirlog.log.archive;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.fault.FaultyStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ManifestDraftTest {
+    private final StoredArchive archive = new StoredArchive(8, 3);
+    private final FaultyStore store = archive.store;
+    private final Manifest.Source source = Manifest.Source.of(store);
+
+    ManifestDraftTest() throws Exception {}
+
+    private ManifestDraft open(ArchiveHead head) throws IOException {
+        return ManifestDraft.open(store, head, false, 0);
+    }
+
+    private static List<OffsetRange> holes(ManifestDraft draft) {
+        return draft.holes().stream().map(Loss::offsets).toList();
+    }
+
+    private List<ArchivedObject> written(ManifestDraft draft) throws IOException {
+        var head = draft.write(archive::newKey);
+        assertEquals(List.of(), ArchiveCheck.losses(store, head, ArchiveCheck.Depth.CONTENT));
+        assertEquals(archive.manifest.epochs(), source.read(head).epochs());
+        var objects = source.read(head).objectsFrom(head.start(), source);
+        assertEquals(objects.stream().mapToLong(ArchivedObject::sizeBytes).sum(), head.sizeBytes());
+        return objects;
+    }
+
+    @Test
+    void anySetOfLostManifestsAndPagesIsRebuilt() throws Exception {
+        var head = archive.commit();
+        var sound = Map.copyOf(store.objects());
+        var indexes = store.objects().keySet().stream()
+                .filter(key -> !key.endsWith(".records"))
+                .toList();
+        for (int set = 0; set < 1 << indexes.size(); set++) {
+            store.objects().clear();
+            store.objects().putAll(sound);
+            for (int i = 0; i < indexes.size(); i++) {
+                if ((set >> i & 1) == 1) {
+                    store.delete(indexes.get(i));
+                }
+            }
+            assertEquals(archive.objects, written(open(head)));
+        }
+    }
+
+    @Test
+    void laterUploadsAreIgnoredAndAnAbsentObjectIsAHole() throws Exception {
+        var head = archive.commitAndLoseManifest();
+        store.delete(archive.objects.get(4).key());
+        archive.version++;
+        var _ = archive.put(4, "of another history");
+        assertEquals(List.of(OffsetRange.of(4, 5)), holes(open(head)));
+    }
+
+    @Test
+    void attemptsWithDifferentRecordsAreRefused() throws Exception {
+        var _ = archive.put(7, "w");
+        assertEquals(List.of(OffsetRange.of(7, 8)), holes(open(archive.commitAndLoseManifest())));
+    }
+
+    @Test
+    void oneOfTwoEqualAttemptsIsCopiedBecauseASweepMayDeleteIt() throws Exception {
+        var twin = archive.put(7, "v");
+        var chosen = written(open(archive.commitAndLoseManifest())).getLast();
+        assertFalse(List.of(twin, archive.objects.getLast()).contains(chosen));
+        assertArrayEquals(store.objects().get(twin.key()), store.objects().get(chosen.key()));
+    }
+
+    @Test
+    void backupsOfACompactedTopicAreNotMixed() throws Exception {
+        var head = archive.commitAndLoseManifest();
+        store.delete(archive.objects.getFirst().key());
+        archive.version = 1;
+        var _ = archive.put(0, "deleted since");
+        assertEquals(List.of(OffsetRange.of(0, 8)), holes(ManifestDraft.open(store, head, true, 0)));
+    }
+
+    @Test
+    void aRestoredTopicFindsItsObjectsInTheFormerClustersFolder() throws Exception {
+        archive.folder = "restored/topics/t/0/";
+        archive.version = 1;
+        assertEquals(archive.objects, written(open(archive.commitAndLoseManifest())));
+    }
+
+    @Test
+    void aGapReplacesOnlyTheObjectThatIsGivenUp() throws Exception {
+        var draft = open(archive.commit());
+        store.delete(archive.objects.get(1).key());
+        draft.giveUp(OffsetRange.of(1, 2));
+
+        archive.objects.set(1, ArchivedObject.gap(OffsetRange.of(1, 2)));
+        assertEquals(archive.objects, written(draft));
+    }
+}
