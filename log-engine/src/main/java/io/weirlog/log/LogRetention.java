@@ -1,10 +1,12 @@
 package io.weirlog.log;
 
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -59,18 +61,12 @@ final class LogRetention {
             }
             var view = state.view();
             repairIndexes(view);
-            var segments = new ArrayList<RetentionPolicy.SegmentExtent>();
-            for (var i = 0; i < view.segmentCount(); i++) {
-                segments.add(new RetentionPolicy.SegmentExtent(view.endOffset(i), view.endPosition(i)));
-            }
-            var expired = new RetentionPolicy(context.config())
-                    .expiredSegments(
-                            segments,
-                            segment -> ageStart(view, segment),
-                            segment -> writtenMillis(view.segment(segment)),
-                            nowMillis,
-                            trustedNow,
-                            deletableEnd(view, highWatermark));
+            var expired = expiredSegments(
+                    new RetentionPolicy(context.config()),
+                    view,
+                    nowMillis,
+                    trustedNow,
+                    deletableEnd(view, highWatermark));
             if (expired == view.segmentCount()) {
                 appender.roll();
                 expired = state.view().segmentCount() - 1;
@@ -83,6 +79,43 @@ final class LogRetention {
         } catch (InternalError e) {
             throw state.poison(e);
         }
+    }
+
+    private int expiredSegments(RetentionPolicy policy, LogView view, long nowMillis, long trustedNow, long endMax)
+            throws IOException {
+        var segments = new ArrayList<RetentionPolicy.SegmentExtent>();
+        for (var i = 0; i < view.segmentCount(); i++) {
+            segments.add(new RetentionPolicy.SegmentExtent(view.endOffset(i), view.endPosition(i)));
+        }
+        return policy.expiredSegments(
+                segments,
+                segment -> ageStart(view, segment),
+                segment -> writtenMillis(view.segment(segment)),
+                nowMillis,
+                trustedNow,
+                endMax);
+    }
+
+    /// See [PartitionLog#expiredEnd].
+    Optional<Offset> expiredEnd(long nowMillis, long trustedNow, Offset highWatermark) throws IOException {
+        var view = state.view();
+        var total = new RetentionPolicy(context.config(), Optional.empty());
+        // At the time 0 nothing is old, so only the size counts.
+        var time = archiveMayBeFresh(view, trustedNow) ? 0 : trustedNow;
+        var expired = expiredSegments(total, view, nowMillis, time, view.lastStableOffset(highWatermark.value()));
+        return expired == 0 || view.endOffset(expired - 1) <= view.logStartOffset()
+                ? Optional.empty()
+                : Optional.of(new Offset(view.endOffset(expired - 1)));
+    }
+
+    /// Records that only the archive has may have later timestamps than this log's. Their last upload bounds their age.
+    private boolean archiveMayBeFresh(LogView view, long trustedNow) {
+        var millis = context.config().retentionMillis().orElse(Long.MAX_VALUE);
+        return tier.head()
+                .filter(head -> head.start().value() < view.logStartOffset())
+                .flatMap(ArchiveHead::contents)
+                .filter(contents -> trustedNow - contents.writtenMillis() <= millis)
+                .isPresent();
     }
 
     private long deletableEnd(LogView view, Offset highWatermark) {

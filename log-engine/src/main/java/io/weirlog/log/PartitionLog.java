@@ -227,6 +227,12 @@ public final class PartitionLog implements AutoCloseable {
         return applyRetention(nowMillis, nowMillis, highWatermark);
     }
 
+    /// Returns the end of the segments that `retention.ms` and `retention.bytes` no longer keep, archived or not. The
+    /// parameters are those of [#applyRetention]. It deletes nothing.
+    public Optional<Offset> expiredEnd(long nowMillis, long trustedMillis, Offset highWatermark) throws IOException {
+        return retention.expiredEnd(nowMillis, Math.min(nowMillis, trustedMillis), highWatermark);
+    }
+
     /// Copies every batch with a record at or after the offset into a new directory, whose files are durable on return.
     public void copyTail(Offset from, Path directory) throws IOException {
         state.checkOpen();

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Decides which of a log's oldest segments may go, by `retention.ms` and `retention.bytes`. Pure.
@@ -19,8 +20,12 @@ final class RetentionPolicy {
     private final OptionalLong retentionBytes;
 
     RetentionPolicy(LogConfig config) {
+        this(config, config.localRetention());
+    }
+
+    /// @param local empty to go by the limits of the whole partition
+    RetentionPolicy(LogConfig config, Optional<LocalRetention> local) {
         this.config = config;
-        var local = config.localRetention();
         this.isTiered = local.isPresent();
         this.retentionMillis = local.map(LocalRetention::millis).orElse(config.retentionMillis());
         this.retentionBytes = local.map(LocalRetention::bytes).orElse(config.retentionBytes());

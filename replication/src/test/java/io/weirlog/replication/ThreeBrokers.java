@@ -68,6 +68,8 @@ abstract class ThreeBrokers {
     /// `replica.lag.time.max.ms` of the brokers that start. A test that expects no follower to lag raises it.
     Duration lagMax = Duration.ofMillis(600);
 
+    Duration retentionInterval = Duration.ofMinutes(1);
+
     /// Brokers that the controller neither tells anything nor answers.
     final Set<BrokerId> withoutController = ConcurrentHashMap.newKeySet();
 
@@ -110,7 +112,7 @@ abstract class ThreeBrokers {
                         1024,
                         new SyncConfig(1, true),
                         1,
-                        Duration.ofMinutes(1),
+                        retentionInterval,
                         Duration.ofMillis(50),
                         lagMax,
                         Duration.ofSeconds(1),
@@ -119,10 +121,14 @@ abstract class ThreeBrokers {
                         new Room(id)),
                 clock(id),
                 transport,
-                changes -> (withoutController.contains(id) ? IsrController.NONE : controller()).alter(changes));
+                controllerOf(id));
         transports.put(id, transport);
         brokers.put(id, broker);
         reachable.put(id, broker.followers());
+    }
+
+    IsrController controllerOf(BrokerId id) {
+        return changes -> (withoutController.contains(id) ? IsrController.NONE : controller()).alter(changes);
     }
 
     ReplicationClock clock(BrokerId broker) {

@@ -175,13 +175,19 @@ public final class Admin {
         delete(DeleteTopicRequest.newBuilder().setName(topic).setTopicId(ByteString.copyFrom(id.toBytes())));
     }
 
-    private void delete(DeleteTopicRequest.Builder request) {
+    /// Works like [#deleteTopic(String)], and returns the reason if the topic's archive lacks its last records.
+    public Optional<String> deleteTopicWithWarning(String topic) {
+        return delete(DeleteTopicRequest.newBuilder().setName(topic));
+    }
+
+    private Optional<String> delete(DeleteTopicRequest.Builder request) {
         var answer = calls.call(
                 AdminServiceGrpc.getDeleteTopicMethod(),
                 request.setRequestId(ToProto.newRequestId()).build(),
                 timeout);
         metadata.doubt(request.getName());
         metadata.saw(answer.getMetadataIndex());
+        return Optional.of(answer.getArchiveProblem()).filter(problem -> !problem.isEmpty());
     }
 
     public ClusterDescription describeCluster() {

@@ -4,6 +4,10 @@ import io.grpc.Context;
 import io.weirlog.v1.AdoptBackupRequest;
 import io.weirlog.v1.AdoptBackupResponse;
 import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.FlushArchiveRequest;
+import io.weirlog.v1.FlushArchiveResponse;
 import io.weirlog.v1.ListBackupsRequest;
 import io.weirlog.v1.ListBackupsResponse;
 import io.weirlog.v1.RestoreOverview;
@@ -12,6 +16,7 @@ import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoredTopic;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Restores topics and clusters from the archive. Every call blocks, and throws a [WeirlogException] if it fails.
@@ -29,6 +34,19 @@ public final class Backups {
     public ListBackupsResponse list() {
         return calls.call(
                 BackupServiceGrpc.getListBackupsMethod(), ListBackupsRequest.getDefaultInstance(), requestTimeout);
+    }
+
+    /// Uploads the present records of one archived topic or of all, and writes a checkpoint. The result names the
+    /// partitions that could not be completed.
+    public FlushArchiveResponse flush(Optional<String> topic, Duration timeout) {
+        var request = FlushArchiveRequest.newBuilder().setTopic(topic.orElse(""));
+        // One broker gets all the time, so one that answers is found first.
+        calls.call(
+                ClusterServiceGrpc.getDescribeClusterMethod(),
+                DescribeClusterRequest.getDefaultInstance(),
+                requestTimeout);
+        return calls.callAt(
+                calls.connections().any(), BackupServiceGrpc.getFlushArchiveMethod(), request.build(), timeout);
     }
 
     /// Returns what [#restore] would do. It reads one object for each partition, and changes nothing.

@@ -60,6 +60,39 @@ public final class LogMaintenance {
     ///
     /// @param trustedMillis see [ReplicationClock#retentionMillis]
     public void applyRetention(long trustedMillis) {
+        expireUnarchived(trustedMillis);
+        applyLocally(trustedMillis);
+    }
+
+    /// Uploads apply a tiered partition's retention, but they need the store. Expired records must leave the disks
+    /// without it. The next pass repeats a proposal that fails.
+    private void expireUnarchived(long trustedMillis) {
+        var leader = roles.leader();
+        var tiered = log.current().filter(openLog -> openLog.tier().isEnabled());
+        if (leader.isEmpty() || tiered.isEmpty() || roles.isLogBusy()) {
+            return;
+        }
+        try {
+            var end = tiered.get()
+                    .expiredEnd(clock.wallMillis(), trustedMillis, published.highWatermark())
+                    .filter(host.assignment().archivedEnd()::isBefore);
+            if (end.isPresent()) {
+                LOG.info(
+                        "{}: the records before {} have expired while they waited for the archive",
+                        host.name(),
+                        end.get());
+                new ArchiveDeletion(leader.get().epoch(), end.get(), new CompletableFuture<>())
+                        .propose(
+                                services.isrProposals().controller(),
+                                host.assignment().id(),
+                                tiered.get());
+            }
+        } catch (IOException e) {
+            LOG.debug("{}: the age of its segments cannot be read", host.name(), e);
+        }
+    }
+
+    private void applyLocally(long trustedMillis) {
         var current = log.current();
         if (current.isEmpty() || roles.isLogBusy()) {
             return;
@@ -103,7 +136,7 @@ public final class LogMaintenance {
         if (changed.archive().isPresent()
                 && !(changed.archive().equals(known.archive())
                         && changed.logConfig().equals(known.logConfig()))) {
-            applyRetention(clock.wallMillis()); // A wrong clock costs only local copies.
+            applyLocally(clock.wallMillis()); // A wrong clock costs only local copies.
         }
         if (archiveDeletion != null) {
             archiveDeletion.assigned(changed);
@@ -117,7 +150,7 @@ public final class LogMaintenance {
                 && !host.assignment().logConfig().held()
                 && !head.equals(appliedHead)
                 && hasReached(head.get())) {
-            applyRetention(clock.wallMillis());
+            applyLocally(clock.wallMillis());
         }
     }
 

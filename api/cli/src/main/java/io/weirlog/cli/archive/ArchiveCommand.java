@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ArchiveCheckCommand.class,
             ArchiveStatusCommand.class,
+            ArchiveFlushCommand.class,
             ArchiveListCommand.class,
             ArchiveRestoreCommand.class,
             ArchiveAdoptCommand.class

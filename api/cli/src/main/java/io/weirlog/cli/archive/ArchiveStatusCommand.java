@@ -45,6 +45,9 @@ final class ArchiveStatusCommand extends ClientCommand {
             return parts.add(brokers(archive.getBrokersList())).toString();
         }
         parts.add("The cluster's folder in the store is " + archive.getFolder() + ".");
+        if (archive.hasAtRiskRecords()) {
+            parts.add(atRisk(archive));
+        }
         parts.add(brokers(archive.getBrokersList()));
         parts.add(
                 archive.getTopicsCount() == 0
@@ -55,6 +58,13 @@ final class ArchiveStatusCommand extends ClientCommand {
         }
         topic.ifPresent(_ -> parts.add(partitions(archive.getTopics(0))));
         return parts.toString();
+    }
+
+    private static String atRisk(DescribeArchiveResponse archive) {
+        int unknown = archive.getAtRiskUnknownPartitions();
+        return "If the cluster vanished now, its archived topics would lose at most "
+                + Quantities.count(archive.getAtRiskRecords(), "record")
+                + (unknown == 0 ? "." : ", and an unknown number in " + Quantities.count(unknown, "partition") + ".");
     }
 
     private static String brokers(List<BrokerArchiveStatus> brokers) {
@@ -117,6 +127,10 @@ final class ArchiveStatusCommand extends ClientCommand {
         json.add("brokers", Json.array(archive.getBrokersList(), ArchiveStatusCommand::json));
         json.add("topics", Json.array(archive.getTopicsList(), ArchiveStatusCommand::json));
         json.addProperty("omitted_topics", archive.getOmittedTopics());
+        if (archive.hasAtRiskRecords()) {
+            json.addProperty("at_risk_records", archive.getAtRiskRecords());
+            json.addProperty("at_risk_unknown_partitions", archive.getAtRiskUnknownPartitions());
+        }
         return json;
     }
 

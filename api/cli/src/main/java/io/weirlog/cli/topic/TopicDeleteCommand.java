@@ -34,7 +34,7 @@ final class TopicDeleteCommand extends ClientCommand {
                 confirmation.require(
                         streams(), "Delete topic " + name + " and all records in its " + partitions + "?", "deleted");
             }
-            client.admin().deleteTopic(name);
+            client.admin().deleteTopicWithWarning(name).ifPresent(streams()::report);
             print(() -> "deleted topic " + name, () -> Json.object("deleted", name));
         } catch (WeirlogException refused) {
             if (!ifExists || refused.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TOPIC) {

@@ -61,6 +61,9 @@ class ArchiveStatusTest {
             Files.delete(store);
             Files.move(unmounted, store);
             awaitOutput(cluster, "archive status t", "(?s)\n *1 [^\n]* ok\n.*\nt [^\n]* ok\n.*\n *0 +0 +4 ");
+            assertEquals(0, run(cluster, "archive flush").code());
+            assertTrue(run(cluster, "archive status").out().contains("would lose at most 0 records."));
+
             cluster.start(2);
             awaitOutput(cluster, "explain cluster", "(?s)Broker 2 cannot use.*archive.url is not set");
         }

@@ -3,6 +3,7 @@ package io.weirlog.server.archive;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Futures;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.store.ObjectStore;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +101,35 @@ public final class ArchiveUploader {
     /// Returns the lag of each archived partition that this broker led at the last tick. For any thread.
     public List<ArchiveLag> lags() {
         return lags;
+    }
+
+    /// @param end of the leader's log
+    public record Flushing(TopicPartition partition, Offset end, Optional<String> obstacle) {}
+
+    /// Makes all records of these partitions due, and reports those that this broker uploads. For any thread.
+    public CompletableFuture<List<Flushing>> flush(List<TopicPartition> partitions) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    var flushing = partitions.stream()
+                            .flatMap(id -> Optional.ofNullable(led.get(id)).flatMap(this::flushOne).stream())
+                            .toList();
+                    startRounds();
+                    propose();
+                    return flushing;
+                },
+                owner);
+    }
+
+    private Optional<Flushing> flushOne(Led one) {
+        var id = one.target().partition();
+        return ports.leading(one.target()).map(view -> {
+            var end = view.log().logEndOffset();
+            one.machine().flush(end, now());
+            schedule(one);
+            var archiveEnd =
+                    ports.image().get().archiveHead(id).map(ArchiveHead::end).orElse(end);
+            return new Flushing(id, end, one.machine().obstacle(archiveEnd, LogFacts.uploadLimit(view)));
+        });
     }
 
     /// Starts the work that is due. For the owner.

@@ -32,12 +32,16 @@ final class UploadMachine {
     /// The records from `offset` on were committed after `millis`.
     private record Mark(Offset offset, long millis) {}
 
+    /// A flush does not wait for the whole delay after a failure, because the store may be back.
+    private static final long FLUSH_RETRY_MILLIS = 500;
+
     private final UploadConfig config;
     private boolean busy;
     private long metadataIndexMin;
     private long retryMillis = Long.MIN_VALUE;
     private long tidyMillis = Long.MIN_VALUE;
     private int failures;
+    private Offset flushEnd = Offset.ZERO;
     private Optional<String> failure = Optional.empty();
     private OptionalLong waitingSinceMillis = OptionalLong.empty();
     private Optional<Mark> mark = Optional.empty();
@@ -138,11 +142,32 @@ final class UploadMachine {
     private Optional<Work> roundIfDue(ArchiveHead head, LogFacts log, boolean hasExpired, Now now) {
         boolean hasRecords = log.stable().isAfter(head.end());
         if ((hasRecords && (log.waitingBytes() >= config.roundBytes() || behindMillis(now) >= config.intervalMillis()))
+                || (hasRecords && isFlushing(head))
                 || (hasExpired && now.millis() >= tidyMillis)) {
             return Optional.of(new Round(head));
         }
         failure = Optional.empty();
         return Optional.empty();
+    }
+
+    private boolean isFlushing(ArchiveHead head) {
+        return head.end().isBefore(flushEnd);
+    }
+
+    /// Makes the records before `end` due as soon as they are decided.
+    void flush(Offset end, Now now) {
+        flushEnd = end;
+        retryMillis = Math.min(retryMillis, now.millis() + FLUSH_RETRY_MILLIS);
+    }
+
+    /// Returns why a flush makes no progress. A running round may still succeed.
+    Optional<String> obstacle(Offset archiveEnd, Offset stable) {
+        if (busy) {
+            return Optional.empty();
+        }
+        return failure.isEmpty() && archiveEnd.isBefore(flushEnd) && !stable.isAfter(archiveEnd)
+                ? Optional.of("an open transaction or missing replicas hold back the records from offset " + stable)
+                : failure;
     }
 
     private void trackWaiting(Optional<ArchiveHead> head, LogFacts log, Now now) {

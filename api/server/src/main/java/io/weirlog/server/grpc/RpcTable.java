@@ -169,6 +169,7 @@ public final class RpcTable {
     private static Stream<Rpc> backups() {
         return Stream.of(
                 cluster(BackupServiceGrpc.getListBackupsMethod(), Rpc.Kind.READING, ALTER),
+                cluster(BackupServiceGrpc.getFlushArchiveMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(BackupServiceGrpc.getRestoreMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(BackupServiceGrpc.getAdoptBackupMethod(), Rpc.Kind.CHANGING, ALTER));
     }

@@ -9,6 +9,7 @@ import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.MoveRate;
 import io.weirlog.server.grpc.admin.AccessApi;
 import io.weirlog.server.grpc.admin.AdminApi;
+import io.weirlog.server.grpc.admin.ArchiveWaits;
 import io.weirlog.server.grpc.admin.BalanceApi;
 import io.weirlog.server.grpc.admin.CapacityQuotaCalls;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
@@ -50,7 +51,7 @@ final class AdminServices implements BrokerPart {
                         .definition());
         var backups = startCheckpoints(
                 broker, Stream.concat(others.stream(), own.stream()).toList());
-        forClients = Stream.concat(own.stream(), Stream.of(new BackupApi(backups, executor).definition()))
+        forClients = Stream.concat(own.stream(), Stream.of(new BackupApi(backups, executor).definition(status.flushes)))
                 .toList();
     }
 
@@ -64,6 +65,7 @@ final class AdminServices implements BrokerPart {
                 broker.partitions,
                 new DeleteRecordsCalls(broker.topics, broker.partitions, broker.executor, Optional.of(broker.relay)),
                 new RecordSkips(broker.topics, new LostOffsets(broker.identity, broker.partitions, broker.fanOut)),
+                new ArchiveWaits(broker.topics, status.flushes, broker.executor),
                 () -> broker.metadata.liveConfig().current().newTopics(),
                 broker.executor);
     }

@@ -12,10 +12,12 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
-import io.weirlog.server.archive.ArchiveLag;
 import io.weirlog.server.archive.ArchiveUploader;
 import io.weirlog.server.config.ArchiveConfig;
+import io.weirlog.server.restore.ArchiveFlush;
 import io.weirlog.server.status.ArchiveReporter;
+import io.weirlog.server.status.ArchiveRisk;
+import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
 import io.weirlog.server.store.MeteredStore;
@@ -52,7 +54,7 @@ final class NodeArchive implements AutoCloseable {
     private final Executor uploads;
     /// Runs the requests for which readers wait, so that uploads never delay them.
     private final Executor downloads;
-    private volatile Optional<ArchiveUploader> uploader = Optional.empty();
+    private volatile Optional<UploadFlushes.Local> uploading = Optional.empty();
 
     NodeArchive(
             ArchiveConfig config,
@@ -128,17 +130,29 @@ final class NodeArchive implements AutoCloseable {
                 clock,
                 new Random(ThreadLocalRandom.current().nextLong()));
         var started = new ArchiveUploader(settings, ports, timer, uploads);
-        uploader = Optional.of(started);
+        var risk =
+                new ArchiveRisk(ports.image(), ports.views(), folder -> ArchiveFlush.checkpointIndexes(store, folder));
+        uploading = Optional.of(new UploadFlushes.Local(started, risk));
+        var _ = Scheduler.every(
+                config.checkpointInterval().dividedBy(ArchiveRisk.TICKS_PER_CHECKPOINT),
+                owned(Timers.named("weirlog-archive-risk")),
+                "archive-risk",
+                risk::tick);
         var _ = Scheduler.nowAndEvery(
                 Duration.ofMillis(settings.tickMillis()), timer, "archive-uploads", started::tick);
     }
 
     ArchiveReporter.Source status() {
-        return new ArchiveReporter.Source(config, () -> marker.failure().or(metered::failure), this::lags);
+        return new ArchiveReporter.Source(
+                config,
+                () -> marker.failure().or(metered::failure),
+                uploading().uploader()::lags,
+                uploading().risk());
     }
 
-    private List<ArchiveLag> lags() {
-        return uploader.map(ArchiveUploader::lags).orElse(List.of());
+    /// Exists after [#startUploads].
+    UploadFlushes.Local uploading() {
+        return uploading.orElseThrow();
     }
 
     ArchiveCache openCache(MeterRegistry registry) {

@@ -34,6 +34,7 @@ import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.status.NodeReports;
 import io.weirlog.server.status.ReplicaReporter;
 import io.weirlog.server.status.TopicQuotaMonitor;
+import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.status.VitalsReader;
 import java.time.InstantSource;
 import java.util.List;
@@ -44,6 +45,7 @@ final class StatusServices implements BrokerPart {
     final BrokerReports reports;
     final BrokerObservations observations;
     final TopicQuotaMonitor topicQuotas;
+    final UploadFlushes flushes;
     private final FlappingReplicas flapping = new FlappingReplicas(System::nanoTime);
     private final TroubleTimes times = new TroubleTimes(InstantSource.system());
     private final BrokerApi forNodes;
@@ -59,6 +61,11 @@ final class StatusServices implements BrokerPart {
         observations = new BrokerObservations(broker.identity, own, broker.fanOut);
         topicQuotas = broker.resources.opened(new TopicQuotaMonitor(
                 broker.topics::image, observations, data.storageQuotas, broker.relay.timers(), broker.registry));
+        flushes = new UploadFlushes(
+                broker.identity,
+                broker.topics,
+                broker.fanOut,
+                broker.storage.archive().map(NodeArchive::uploading));
         forNodes = new BrokerApi(broker.identity, metadata.feed(), broker.publisher, broker.partitions, reporter, own);
         var nodes =
                 new NodeReports(broker.identity, node, metadata.controllers(), metadata.connections(), broker.executor);
@@ -164,7 +171,7 @@ final class StatusServices implements BrokerPart {
 
     @Override
     public List<ServerServiceDefinition> forNodes() {
-        return List.of(forNodes.definition());
+        return List.of(forNodes.definition(flushes));
     }
 
     @Override

@@ -10,10 +10,12 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.v1.AdoptBackupRequest;
 import io.weirlog.v1.AdoptBackupResponse;
 import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FlushArchiveResponse;
 import io.weirlog.v1.ListBackupsResponse;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoreResponse;
@@ -43,9 +45,10 @@ public final class BackupApi {
         this.executor = executor;
     }
 
-    public ServerServiceDefinition definition() {
+    public ServerServiceDefinition definition(UploadFlushes flushes) {
         return new ServiceBuilder(BackupServiceGrpc.getServiceDescriptor())
                 .async(BackupServiceGrpc.getListBackupsMethod(), _ -> later(this::list))
+                .async(BackupServiceGrpc.getFlushArchiveMethod(), request -> flush(request.getTopic(), flushes))
                 .add(BackupServiceGrpc.getRestoreMethod(), ServerCalls.asyncServerStreamingCall(this::restore))
                 .async(BackupServiceGrpc.getAdoptBackupMethod(), this::adopt)
                 .build();
@@ -75,6 +78,13 @@ public final class BackupApi {
                     .setSizeBytes(BackupTopics.sizeBytes(topic));
         }
         return response.build();
+    }
+
+    private CompletableFuture<FlushArchiveResponse> flush(String topic, UploadFlushes flushes) {
+        var flush = new ArchiveFlush(context(), flushes);
+        var call = Context.current();
+        return later(() -> flush.upload(topic, call))
+                .thenCompose(unflushed -> inTurn(() -> flush.checkpoint(unflushed)));
     }
 
     private void restore(RestoreRequest request, StreamObserver<RestoreResponse> responses) {

@@ -2,6 +2,7 @@ package io.weirlog.server.status;
 
 import com.google.protobuf.util.Durations;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -42,7 +43,10 @@ public final class ArchiveReporter implements AutoCloseable {
 
     /// The parts of a broker that has `archive.url`.
     public record Source(
-            ArchiveConfig config, Supplier<Optional<StoreFailure>> failure, Supplier<List<ArchiveLag>> lags) {
+            ArchiveConfig config,
+            Supplier<Optional<StoreFailure>> failure,
+            Supplier<List<ArchiveLag>> lags,
+            ArchiveRisk risk) {
         boolean isOverdue(ArchiveLag lag) {
             return lag.behindMillis() > 2 * config.interval().toMillis() + GRACE_MILLIS;
         }
@@ -62,6 +66,10 @@ public final class ArchiveReporter implements AutoCloseable {
 
     private void measure(Source archive) {
         var lags = archive.lags();
+        meters.gauge(
+                "weirlog.archive.at.risk.records",
+                "Records of led partitions that a restore would lack, at most",
+                () -> archive.risk().count().records());
         meters.gauge(
                 "weirlog.archive.lag.bytes",
                 "Bytes of led partitions that are not archived yet",
@@ -98,9 +106,17 @@ public final class ArchiveReporter implements AutoCloseable {
                 : image.topics().stream().filter(ArchiveReporter::isArchived);
     }
 
+    public static List<TopicPartition> partitionsOf(Stream<TopicImage> topics) {
+        return topics.flatMap(topic ->
+                        topic.partitions().stream().map(one -> new TopicPartition(topic.id(), one.partition())))
+                .toList();
+    }
+
     ArchiveVitals now() {
+        var risk = source.map(archive -> archive.risk().count()).orElse(new ArchiveRisk.Count(0, 0));
         return ArchiveVitals.newBuilder()
-                .setBroker(broker())
+                .setBroker(
+                        broker().toBuilder().setLedPartitions(risk.partitions()).setAtRiskRecords(risk.records()))
                 .addAllTopics(source.map(this::ledTopics).orElse(List.of()))
                 .build();
     }

@@ -61,7 +61,7 @@ public final class BrokerApi {
         this.observations = observations;
     }
 
-    public ServerServiceDefinition definition() {
+    public ServerServiceDefinition definition(UploadFlushes flushes) {
         return new ServiceBuilder(BrokerServiceGrpc.getServiceDescriptor())
                 .unary(BrokerServiceGrpc.getAwaitTopicMethod(), this::awaitTopic)
                 .unary(BrokerServiceGrpc.getDescribeBrokerMethod(), this::describeBroker)
@@ -71,6 +71,10 @@ public final class BrokerApi {
                 .unary(BrokerServiceGrpc.getReadForRepairMethod(), this::readForRepair)
                 .unary(BrokerServiceGrpc.getSkipLostMethod(), this::skipLost)
                 .unary(BrokerServiceGrpc.getMoveReplicasMethod(), this::moveReplicas)
+                .unary(BrokerServiceGrpc.getFlushUploadsMethod(), request -> {
+                    identity.require(request.getCaller());
+                    return flushes.answer(request);
+                })
                 .unary(BrokerServiceGrpc.getProbeLogsMethod(), request -> {
                     identity.require(request.getCaller());
                     return LogProbes.answer(request, partitions, report);
@@ -89,13 +93,14 @@ public final class BrokerApi {
 
     private DescribeBrokerResponse describeBroker(DescribeBrokerRequest request) {
         identity.require(request.getCaller());
-        if (request.getLogsCount() > BrokerReports.LOGS_MAX) {
+        return BrokerReports.response(report.of(partitions(request.getLogsList())));
+    }
+
+    static List<TopicPartition> partitions(List<LogRef> logs) {
+        if (logs.size() > BrokerReports.LOGS_MAX) {
             throw ProblemException.invalid("at most " + BrokerReports.LOGS_MAX + " logs at once");
         }
-        var logs = request.getLogsList().stream()
-                .flatMap(log -> partition(log).stream())
-                .toList();
-        return BrokerReports.response(report.of(logs));
+        return logs.stream().flatMap(log -> partition(log).stream()).toList();
     }
 
     private ObserveBrokerResponse observeBroker(ObserveBrokerRequest request) {

@@ -115,7 +115,7 @@ final class UploadScene implements ReplicationClock {
                 uploads::add);
     }
 
-    private Optional<PartitionView> view(TopicPartition id) {
+    Optional<PartitionView> view(TopicPartition id) {
         var log = logs.get(id.partition());
         return image().partition(id)
                 .map(found -> new PartitionView.Leading(found.leaderEpoch(), epochStart, log.logEndOffset(), log));

@@ -60,6 +60,7 @@ public final class AdminApi {
     private final Reassignments reassignments;
     private final DeleteRecordsCalls deletions;
     private final RecordSkips skips;
+    private final ArchiveWaits archive;
     private final TopicMeasures measures;
     private final Supplier<NodeConfig.NewTopics> newTopics;
     private final CreationQuota quota;
@@ -74,6 +75,7 @@ public final class AdminApi {
             ReplicaManager partitions,
             DeleteRecordsCalls deletions,
             RecordSkips skips,
+            ArchiveWaits archive,
             Supplier<NodeConfig.NewTopics> newTopics,
             Executor executor) {
         this.topics = topics;
@@ -83,6 +85,7 @@ public final class AdminApi {
         this.reassignments = new Reassignments(topics, partitions);
         this.deletions = deletions;
         this.skips = skips;
+        this.archive = archive;
         this.measures = new TopicMeasures(topics, observations);
         this.newTopics = newTopics;
         this.quota = new CreationQuota(topics);
@@ -237,13 +240,15 @@ public final class AdminApi {
                         topics.require(request.getName(), request.getTopicId(), OptionalInt.empty())
                                 .id())
                 : new MetadataCommand.DeleteTopic(requestId, request.getName());
-        return requests.propose(
-                command,
-                MetadataReply.TopicDeleted.class,
-                request.getName(),
-                deleted -> DeleteTopicResponse.newBuilder()
-                        .setMetadataIndex(deleted.index())
-                        .build());
+        return archive.beforeDeletion(request.getName(), !request.getRequestId().isEmpty())
+                .thenCompose(problem -> requests.propose(
+                        command,
+                        MetadataReply.TopicDeleted.class,
+                        request.getName(),
+                        deleted -> DeleteTopicResponse.newBuilder()
+                                .setMetadataIndex(deleted.index())
+                                .setArchiveProblem(problem)
+                                .build()));
     }
 
     private ListTopicsResponse listTopics(ListTopicsRequest request) {

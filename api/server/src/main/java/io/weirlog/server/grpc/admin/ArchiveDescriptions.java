@@ -6,6 +6,7 @@ import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.BrokerReports;
+import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.DescribeArchiveResponse;
 import io.weirlog.v1.TopicArchiveStatus;
@@ -28,9 +29,19 @@ record ArchiveDescriptions(TopicLookup topics, BrokerReports reports) {
                     .sorted(ArchiveReporter.WORST_FIRST)
                     .toList();
             int shown = Math.min(described.size(), ArchiveReporter.TOPICS_MAX);
+            var brokers = answers.archiveStores();
+            int unreported = ArchiveReporter.partitionsOf(ArchiveReporter.archived(image))
+                            .size()
+                    - brokers.stream()
+                            .mapToInt(BrokerArchiveStatus::getLedPartitions)
+                            .sum();
             return DescribeArchiveResponse.newBuilder()
                     .setFolder(image.archivePrefix().orElse(""))
-                    .addAllBrokers(answers.archiveStores())
+                    .addAllBrokers(brokers)
+                    .setAtRiskRecords(brokers.stream()
+                            .mapToLong(BrokerArchiveStatus::getAtRiskRecords)
+                            .sum())
+                    .setAtRiskUnknownPartitions(Math.max(0, unreported))
                     .addAllTopics(described.subList(0, shown))
                     .setOmittedTopics(described.size() - shown)
                     .build();

@@ -1,0 +1,41 @@
+package io.weirlog.cli.archive;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Quantities;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "flush", description = "Upload all waiting records now, and write a checkpoint.")
+final class ArchiveFlushCommand extends ClientCommand {
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Upload only this topic.")
+    private Optional<String> topic = Optional.empty();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        try (var client = bootstrap.client()) {
+            var result = client.backups().flush(topic, TIMEOUT);
+            result.getPartitionsList()
+                    .forEach(one ->
+                            streams().report(one.getTopic() + "-" + one.getPartition() + ": " + one.getProblem()));
+            if (result.getUnflushedCount() > 0) {
+                throw new CommandFailed("the checkpoint may lack the last records of "
+                        + Quantities.count(result.getUnflushedCount(), "partition"));
+            }
+            var written = result.getCheckpointTime();
+            var time = Instant.ofEpochSecond(written.getSeconds(), written.getNanos())
+                    .toString();
+            print(
+                    () -> "flushed " + topic.orElse("all archived topics") + " into the checkpoint of " + time,
+                    () -> Json.object("checkpoint_time", time));
+        }
+        return ExitCode.OK;
+    }
+}

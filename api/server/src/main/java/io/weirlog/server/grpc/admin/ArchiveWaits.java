@@ -1,0 +1,62 @@
+package io.weirlog.server.grpc.admin;
+
+import io.grpc.Context;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.status.ArchiveReporter;
+import io.weirlog.server.status.UploadFlushes;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Delays the changes of a topic that would lose records which only its disks or only its archive have.
+///
+/// @param executor may be blocked
+public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, Executor executor) {
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveWaits.class);
+    private static final long WAIT_MILLIS_MAX = 15_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /// Uploads a topic's last records, and completes with the reason if that fails. A deletion goes on in any case:
+    /// it may be the way to free the disks while the store is down.
+    ///
+    /// @param isRepeatable whether the request has an id. Its deadline is then only that of one attempt, which is 3
+    ///     seconds in the Java client. So the work outlasts the call, and a later attempt gets the answer
+    CompletableFuture<String> beforeDeletion(String name, boolean isRepeatable) {
+        if (topics.image().archivePrefix().isEmpty()) {
+            return CompletableFuture.completedFuture("");
+        }
+        var call = isRepeatable ? Context.ROOT : Context.current();
+        return topics.newest().thenApplyAsync(_ -> upload(name, call), executor);
+    }
+
+    private String upload(String name, Context call) {
+        var archived = topics.image().topic(name).filter(ArchiveReporter::isArchived);
+        var unflushed = flushes.flush(archived.stream().toList(), time(call), PATIENCE, call);
+        if (unflushed.isEmpty()) {
+            return "";
+        }
+        if (call.isCancelled() || Thread.currentThread().isInterrupted()) {
+            // The wait was cut short, and a repeated request can still save the records.
+            throw new ProblemException(ServerProblems.shuttingDown());
+        }
+        var first = unflushed.getFirst();
+        var problem = "the archive may lack the last records of " + unflushed.size() + " of its partitions; partition "
+                + first.getPartition() + ": " + first.getProblem();
+        LOG.warn("topic {} is deleted although {}", name, problem);
+        return problem;
+    }
+
+    /// Leaves most of the deadline for the change, and for the other topics of a Kafka request.
+    private static Duration time(Context call) {
+        var deadline = call.getDeadline();
+        return Duration.ofMillis(
+                deadline == null
+                        ? WAIT_MILLIS_MAX
+                        : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS) / 3, 0, WAIT_MILLIS_MAX));
+    }
+}

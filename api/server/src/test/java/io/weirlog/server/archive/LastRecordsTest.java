@@ -1,0 +1,80 @@
+package io.weirlog.server.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.server.status.ArchiveRisk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Flushes, and the count of the records that a restore would lack.
+class LastRecordsTest {
+    private static Optional<String> flush(UploadScene scene) {
+        var answer =
+                scene.uploader.flush(List.of(new TopicPartition(scene.topic().id(), 0)));
+        scene.pass(0);
+        return answer.resultNow().getFirst().obstacle();
+    }
+
+    @Test
+    void aFlushUploadsThePresentRecordsOnceTheStoreWorks() throws Exception {
+        var scene = UploadScene.of();
+        scene.append("a");
+        scene.store.inject((_, _) -> FaultyStore.Fault.BROKEN);
+        assertEquals(Optional.empty(), flush(scene));
+        assertTrue(flush(scene).isPresent());
+
+        scene.store.calm();
+        scene.pass(100);
+        scene.append("b");
+        scene.pass(100);
+        scene.assertArchived("a");
+    }
+
+    @Test
+    void aFlushStopsAtAnOpenTransaction() throws Exception {
+        var scene = UploadScene.of();
+        scene.append("a");
+        var open = UploadScene.batch("b", scene.nowMillis);
+        open.producer(7, (short) 0, 0);
+        open.transactional();
+        scene.append(open);
+
+        flush(scene);
+
+        scene.assertArchived("a");
+        assertTrue(flush(scene).orElseThrow().contains("open transaction"));
+    }
+
+    @Test
+    void uploadedRecordsStayAtRiskUntilACheckpointHasThem() throws Exception {
+        var scene = UploadScene.of();
+        // This one is of a later history.
+        var checkpoints = new ArrayList<>(List.of(1_000L));
+        var risk = new ArchiveRisk(scene::image, scene::view, _ -> checkpoints);
+        scene.archive("a", "b");
+        assertEquals(2, afterAnInterval(risk));
+
+        checkpoints.add(scene.image().index());
+        scene.archive("c");
+        scene.append("d", "e");
+        assertEquals(3, afterAnInterval(risk));
+        var restarted = new ArchiveRisk(scene::image, scene::view, _ -> checkpoints);
+        assertEquals(5, afterAnInterval(restarted));
+
+        scene.upload();
+        risk.checkpointed(scene.image().index());
+        assertEquals(new ArchiveRisk.Count(1, 0), risk.count());
+    }
+
+    private static long afterAnInterval(ArchiveRisk risk) {
+        for (int i = 0; i < ArchiveRisk.TICKS_PER_CHECKPOINT; i++) {
+            risk.tick();
+        }
+        return risk.count().records();
+    }
+}
