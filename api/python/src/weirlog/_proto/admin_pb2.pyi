@@ -179,10 +179,12 @@ class DeleteTopicRequest(_message.Message):
     def __init__(self, name: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., request_id: _Optional[bytes] = ...) -> None: ...
 
 class DeleteTopicResponse(_message.Message):
-    __slots__ = ["metadata_index"]
+    __slots__ = ["archive_problem", "metadata_index"]
+    ARCHIVE_PROBLEM_FIELD_NUMBER: _ClassVar[int]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
+    archive_problem: str
     metadata_index: int
-    def __init__(self, metadata_index: _Optional[int] = ...) -> None: ...
+    def __init__(self, metadata_index: _Optional[int] = ..., archive_problem: _Optional[str] = ...) -> None: ...
 
 class DeletedRecords(_message.Message):
     __slots__ = ["leader", "log_start_offset", "partition", "problem", "topic"]

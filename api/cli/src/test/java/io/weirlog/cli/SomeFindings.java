@@ -76,6 +76,7 @@ final class SomeFindings {
                 new ClusterFinding.Silent(BROKER),
                 new ArchiveFinding.StoreFails(BROKER, "the bucket does not exist", Optional.empty()),
                 new ArchiveFinding.Behind(topic, 1, Duration.ofHours(1), ""),
+                new ArchiveFinding.FolderTaken("another history has written to the folder"),
                 new ArchiveFinding.CheckpointOverdue(BROKER, Duration.ofHours(1)),
                 new SetupFinding.Underused(BROKER, 0, 9, true),
                 new SetupFinding.Underused(BROKER, 0, 9, false),

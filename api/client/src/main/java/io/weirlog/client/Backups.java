@@ -10,10 +10,14 @@ import io.weirlog.v1.FlushArchiveRequest;
 import io.weirlog.v1.FlushArchiveResponse;
 import io.weirlog.v1.ListBackupsRequest;
 import io.weirlog.v1.ListBackupsResponse;
+import io.weirlog.v1.ReleaseBackupRequest;
+import io.weirlog.v1.ReleaseBackupResponse;
 import io.weirlog.v1.RestoreOverview;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoredTopic;
+import io.weirlog.v1.ResumeArchiveRequest;
+import io.weirlog.v1.ResumeArchiveResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -69,6 +73,28 @@ public final class Backups {
     /// @param force even if the backup seems to be needed
     public AdoptBackupResponse adopt(String backup, boolean force) {
         return adoption(backup, force, false);
+    }
+
+    /// Confirms that the cluster of the backup `user`, which has restored from `backup`, is gone.
+    public ReleaseBackupResponse release(String backup, String user) {
+        var request = ReleaseBackupRequest.newBuilder().setBackup(backup).setUser(user);
+        return calls.call(BackupServiceGrpc.getReleaseBackupMethod(), request.build(), requestTimeout);
+    }
+
+    /// Returns what [#resume] would do, and changes nothing.
+    public ResumeArchiveResponse planResumption(boolean takeNewerHeads, Duration timeout) {
+        var request = ResumeArchiveRequest.newBuilder()
+                .setTakeNewerHeads(takeNewerHeads)
+                .setValidateOnly(true);
+        return calls.call(BackupServiceGrpc.getResumeArchiveMethod(), request.build(), timeout);
+    }
+
+    /// Moves the cluster to a new folder if a successor or another history has taken its own.
+    ///
+    /// @param takeNewerHeads continues after the other history's archived records, and opens a recovery for that
+    public ResumeArchiveResponse resume(boolean takeNewerHeads, Duration timeout) {
+        var request = ResumeArchiveRequest.newBuilder().setTakeNewerHeads(takeNewerHeads);
+        return calls.call(BackupServiceGrpc.getResumeArchiveMethod(), request.build(), timeout);
     }
 
     private AdoptBackupResponse adoption(String backup, boolean force, boolean validateOnly) {

@@ -167,7 +167,9 @@ final class ArchiveOracle {
     void checkSwept() {
         check(cluster.metadata.latest().archives().deleted().isEmpty(), "orphan: a deleted topic is never forgotten");
         var left = new TreeSet<>(store.sound.objects().keySet());
-        left.removeIf(key -> key.equals(SimStore.MARKER) || key.startsWith(SimStore.CHECKPOINTS));
+        left.removeIf(key -> key.equals(SimStore.MARKER)
+                || key.startsWith(SimArchive.PREFIX + "/owners/")
+                || key.startsWith(SimStore.CHECKPOINTS));
         truths.forEach((id, truth) -> {
             truth.keys.forEach(key -> check(left.remove(key), "A4: %s is missing", key));
             var folder = ArchiveKey.partitionFolder(SimArchive.PREFIX, id.topicId(), id.partition());

@@ -33,11 +33,10 @@ final class ArchiveCodec {
         switch (request) {
             case ArchiveRequest.Claim(var prefix) -> record.setClaimPrefix(prefix);
             case ArchiveRequest.Adopt(var prefix) -> record.setAdoptPrefix(prefix);
-            case ArchiveRequest.Commit(var changes) -> {
-                var commit = record.getCommitBuilder();
-                changes.forEach(change -> commit.addChanges(encoded(change.partition(), change.head())
-                        .setLeaderEpoch(change.leaderEpoch().value())));
-            }
+            case ArchiveRequest.Move(var from, var to) ->
+                record.getMoveBuilder().setFromPrefix(from).setToPrefix(to);
+            case ArchiveRequest.TakeHeads(var changes) -> record.setTakeHeads(encoded(changes));
+            case ArchiveRequest.Commit(var changes) -> record.setCommit(encoded(changes));
             case ArchiveRequest.AdvanceStart(var partition, var epoch, var start, var epochBefore) ->
                 record.setAdvanceStart(
                         encoded(partition, ArchiveHead.emptyAt(start, epochBefore, ArchiveHead.NO_VERSION))
@@ -55,6 +54,13 @@ final class ArchiveCodec {
                         .setDeletedTopicId(Fields.bytes(deleted.value()));
             case ArchiveRequest.Forget(var upTo) -> record.setForgetUpToIndex(upTo);
         }
+        return record.build();
+    }
+
+    private static CommitArchiveRecord encoded(List<ArchiveRequest.HeadChange> changes) {
+        var record = CommitArchiveRecord.newBuilder();
+        changes.forEach(change -> record.addChanges(encoded(change.partition(), change.head())
+                .setLeaderEpoch(change.leaderEpoch().value())));
         return record.build();
     }
 
@@ -113,6 +119,11 @@ final class ArchiveCodec {
             return switch (record.getRequestCase()) {
                 case CLAIM_PREFIX -> new ArchiveRequest.Claim(record.getClaimPrefix());
                 case ADOPT_PREFIX -> new ArchiveRequest.Adopt(record.getAdoptPrefix());
+                case MOVE ->
+                    new ArchiveRequest.Move(
+                            record.getMove().getFromPrefix(), record.getMove().getToPrefix());
+                case TAKE_HEADS ->
+                    new ArchiveRequest.TakeHeads(commit(record.getTakeHeads()).changes());
                 case COMMIT -> commit(record.getCommit());
                 case ADVANCE_START -> {
                     var change = change(record.getAdvanceStart());
@@ -136,7 +147,7 @@ final class ArchiveCodec {
         }
     }
 
-    private static ArchiveRequest commit(CommitArchiveRecord record) throws MalformedRecordException {
+    private static ArchiveRequest.Commit commit(CommitArchiveRecord record) throws MalformedRecordException {
         var changes = new ArrayList<ArchiveRequest.HeadChange>(record.getChangesCount());
         for (var change : record.getChangesList()) {
             changes.add(change(change));

@@ -19,6 +19,18 @@ public sealed interface ArchiveRequest {
     /// Lets this cluster delete the objects of a former cluster that none of its own heads names.
     record Adopt(String prefix) implements ArchiveRequest {}
 
+    /// Gives the cluster a new folder if it still has `from`. Its heads keep naming objects in the former one.
+    record Move(String from, String to) implements ArchiveRequest {}
+
+    /// Replaces heads with those of another history, all or none.
+    ///
+    /// @param changes each with the last leader epoch of its archived records
+    record TakeHeads(List<HeadChange> changes) implements ArchiveRequest {
+        public TakeHeads {
+            changes = List.copyOf(changes);
+        }
+    }
+
     /// Replaces heads, each by a compare-and-set of its own.
     ///
     /// @param changes at most `MetadataLimits.HEADS_PER_COMMAND_MAX`

@@ -2,12 +2,15 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +28,9 @@ final class ArchiveRules {
         return switch (request) {
             case ArchiveRequest.Claim(var prefix) -> claim(state, prefix);
             case ArchiveRequest.Adopt(var prefix) -> adopt(state, prefix);
+            case ArchiveRequest.Move(var from, var to) ->
+                PREFIX.matcher(to).matches() ? move(state, from, to) : illegalPrefix(to);
+            case ArchiveRequest.TakeHeads(var changes) -> takeHeads(state, changes);
             case ArchiveRequest.Commit(var changes) -> commitAll(state, changes);
             case ArchiveRequest.AdvanceStart advance -> advanceStart(state, advance);
             case ArchiveRequest.RestoreTopic restore -> RestoreRules.restore(state, restore);
@@ -62,6 +68,52 @@ final class ArchiveRules {
         return done(
                 state,
                 new MetadataEvent.ArchivePrefixesChanged(archives.prefix().get(), adopted));
+    }
+
+    /// The adopted folders stay with the former one, because the other history reads them too.
+    private static Decision move(MetadataState state, String from, String to) {
+        var archives = state.archives();
+        if (!archives.prefix().equals(Optional.of(from))
+                || archives.sweptPrefixes().contains(to)) {
+            return invalid("the cluster's folder has changed meanwhile, or the new one is in use");
+        }
+        return HistoryRules.done(state, List.of(new MetadataEvent.ArchivePrefixesChanged(to, List.of())));
+    }
+
+    /// Each partition begins a new leader epoch, at whose start the leader makes its log continue the head (A5). The
+    /// open recovery keeps what it discards (M6).
+    private static Decision takeHeads(MetadataState state, List<ArchiveRequest.HeadChange> changes) {
+        if (!state.history().recovery().open() || changes.size() > MetadataLimits.HEADS_PER_COMMAND_MAX) {
+            return invalid("only a recovery can take the heads of another history, and at most "
+                    + MetadataLimits.HEADS_PER_COMMAND_MAX + " at a time");
+        }
+        var events = new ArrayList<MetadataEvent>();
+        var seen = new HashSet<TopicPartition>();
+        for (var change : changes) {
+            var id = change.partition();
+            var topic = state.topics()
+                    .byId(id.topicId())
+                    .filter(found -> configs(found).isTiered());
+            var partition = topic.flatMap(found -> found.partition(id.partition()));
+            if (partition.isEmpty()
+                    || !seen.add(id)
+                    || !replaces(change, topic.orElseThrow().archiveHead(id.partition()))) {
+                return invalid("a partition's archive has changed meanwhile: repeat the command");
+            }
+            int epoch = Math.max(
+                    partition.get().leaderEpoch().value(), change.leaderEpoch().value());
+            events.add(new MetadataEvent.ArchiveHeadChanged(id, change.head().withVersion(state.index())));
+            events.add(new ReviewChange(state, topic.orElseThrow(), partition.get())
+                    .jumped(new LeaderEpoch(epoch).next(), 0, false));
+        }
+        return HistoryRules.done(state, events);
+    }
+
+    private static boolean replaces(ArchiveRequest.HeadChange change, Optional<ArchiveHead> current) {
+        var head = change.head();
+        return change.leaderEpoch().value() < RestoreRules.FIRST_EPOCH_MAX
+                && isCurrentVersion(current, head)
+                && current.filter(own -> own.end().isAfter(head.end())).isEmpty();
     }
 
     private static Decision commitAll(MetadataState state, List<ArchiveRequest.HeadChange> changes) {

@@ -90,6 +90,9 @@ public enum Feature {
     /// The metadata record each restore, and a restored topic may name the objects of another topic.
     RECORDED_RESTORES(4, "A restore can choose a point in time, and its repetition revives nothing that was deleted."),
 
+    /// A cluster can move to a new folder of the archive, and take the heads of another history (A8).
+    ARCHIVE_OWNERS(4, "A cluster that was started from an older copy can continue its archive in a new folder."),
+
     /// A reassignment can name the partition epoch that it was planned from.
     MOVES_NAME_PARTITION_EPOCHS(
             4, "An automatic replacement of a replica never overrules a simultaneous reassignment."),

@@ -122,6 +122,8 @@ public final class FeatureGate {
                     FinalizeFeatureLevel _,
                     CheckState _ -> FeatureRange.FIRST_LEVEL;
             case FenceBrokers _ -> 2;
+            case AlterArchive(var _, ArchiveRequest.Move _), AlterArchive(var _, ArchiveRequest.TakeHeads _) ->
+                Feature.ARCHIVE_OWNERS.since();
             case MetadataCommand.AlterHistory _ -> Feature.HISTORY.since();
             case AlterArchive(var _, ArchiveRequest.RecordRestore _) -> Feature.RECORDED_RESTORES.since();
             case AlterArchive(var _, ArchiveRequest.RestoreTopic restore)

@@ -109,6 +109,8 @@ final class RequestSubject {
                 "restore topic " + undelete.topic().name();
             case ArchiveRequest.Adopt(var prefix) -> "adopt " + prefix;
             case ArchiveRequest.Claim _,
+                    ArchiveRequest.Move _,
+                    ArchiveRequest.TakeHeads _,
                     ArchiveRequest.Commit _,
                     ArchiveRequest.AdvanceStart _,
                     ArchiveRequest.Forget _ -> "archive";

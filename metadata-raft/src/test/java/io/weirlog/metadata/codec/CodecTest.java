@@ -212,6 +212,10 @@ class CodecTest {
         Map.<ArchiveRequest, String>of(
                         new ArchiveRequest.Claim("a"),
                         "d201030a0161",
+                        new ArchiveRequest.Move("a", "b"),
+                        "d20109a201060a0161120162",
+                        new ArchiveRequest.TakeHeads(List.of()),
+                        "d20103aa0100",
                         new ArchiveRequest.Adopt("a"),
                         "d20103120161",
                         new ArchiveRequest.Forget(7),

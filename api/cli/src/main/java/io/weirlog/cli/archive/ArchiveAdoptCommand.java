@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "adopt",
         description = {
             "Confirm that a former cluster is gone, so that this one deletes its unused objects.",
-            "Nothing can be restored from that backup afterwards."
+            "That cluster can no longer upload, and its backup stays restorable for archive.keep.ms."
         })
 final class ArchiveAdoptCommand extends ClientCommand {
     @Parameters(paramLabel = "BACKUP", description = "A backup's name, or its cluster's id.")
@@ -40,6 +40,7 @@ final class ArchiveAdoptCommand extends ClientCommand {
                                 + " that this cluster has not restored: "
                                 + String.join(", ", plan.getLostTopicsList()));
             }
+            plan.getWarningsList().forEach(streams()::report);
             confirmation.require(streams(), "Is the cluster of " + plan.getBackup() + " gone for good?", "adopted");
             client.backups().adopt(plan.getBackup(), force);
             print(

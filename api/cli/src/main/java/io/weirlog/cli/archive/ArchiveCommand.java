@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
             ArchiveFlushCommand.class,
             ArchiveListCommand.class,
             ArchiveRestoreCommand.class,
-            ArchiveAdoptCommand.class
+            ArchiveAdoptCommand.class,
+            ArchiveReleaseCommand.class,
+            ArchiveResumeCommand.class
         })
 public final class ArchiveCommand {}

@@ -1,6 +1,7 @@
 package io.weirlog.cli.archive;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
@@ -23,12 +24,14 @@ final class ArchiveListCommand extends ClientCommand {
     }
 
     private static String text(ListBackupsResponse list) {
-        var backups = new TextTable("BACKUP", "CHECKPOINT", "CLUSTER");
+        var backups = new TextTable("BACKUP", "CHECKPOINT", "CLUSTER", "ADOPTED BY", "USED BY");
         list.getBackupsList()
                 .forEach(one -> backups.row(
                         one.getName(),
                         ProtoTimes.instant(one.getCheckpointTime()),
-                        one.getOwn() ? "this one" : "another"));
+                        one.getOwn() ? "this one" : "another",
+                        one.getSuccessor().isEmpty() ? "-" : one.getSuccessor(),
+                        one.getUsedByCount() == 0 ? "-" : String.join(",", one.getUsedByList())));
         var topics = new TextTable("DELETED TOPIC", "ID", "PARTITIONS", "BYTES");
         list.getDeletedTopicsList()
                 .forEach(one -> topics.row(
@@ -44,6 +47,8 @@ final class ArchiveListCommand extends ClientCommand {
                     "checkpoint_time",
                     ProtoTimes.instant(backup.getCheckpointTime()).toString());
             one.addProperty("own", backup.getOwn());
+            one.addProperty("successor", backup.getSuccessor());
+            one.add("used_by", Json.array(backup.getUsedByList(), JsonPrimitive::new));
             return one;
         }));
         json.add("deleted_topics", Json.array(list.getDeletedTopicsList(), topic -> {

@@ -69,7 +69,9 @@ class BackupDrillsTest extends DrillBase {
             of = "backups.md#a-lost-cluster",
             runs = {"archive list", "archive restore"})
     @Drill(of = "backups.md#if-a-restore-fails")
-    @Drill(of = "backups.md#releasing-the-old-backup", runs = "archive adopt")
+    @Drill(
+            of = "backups.md#releasing-the-old-backup",
+            runs = {"archive release", "archive adopt"})
     void aLostClusterIsRestoredOnFewerBrokers() throws Exception {
         var records = beginWithInvoices();
         var impatient = TransactionOptions.builder("billing")
@@ -99,12 +101,48 @@ class BackupDrillsTest extends DrillBase {
         assertContains(
                 operator.improvise("archive restore --from shop -o json").out(), "\"state\":\"restored before\"");
         operator.run("archive restore");
+        // A discarded cluster of version 0.3.0 has left this mark.
+        Files.writeString(find(store(), "restored-by").getFirst().resolve("trial.5f1c09a2d7"), "trial.5f1c09a2d7");
+        operator.run("archive release");
         await(() -> operator.improvise("archive adopt shop").err().contains("nothing was adopted"));
         operator.run("archive adopt");
 
         assertContinues(INVOICES, records);
         // This topic of the load had no archive, and `min.insync.replicas=2`.
         topics.assertContinues("open", 0, 0);
+        awaitHealthy();
+        operator.assertAllRan();
+    }
+
+    @Test
+    @Drill(of = "backups.md#another-history-in-the-archive", runs = "archive resume --newer-heads")
+    void copiesOfAllNodesContinueAfterTheNewerRecords() throws Exception {
+        Files.createDirectory(store());
+        beginIdle(archived(3));
+        topics.client().admin().createTopic(new NewTopic(INVOICES, 1, 3, Map.of("remote.storage.enable", "true")));
+        write(ProducerRecord.of(INVOICES, "before the copy"));
+        List.of(3, 2, 1).forEach(nodes::stop);
+        var copies = List.of(copyOfStopped(1), copyOfStopped(2), copyOfStopped(3));
+        nodes.start(1, 2, 3);
+        write(ProducerRecord.of(INVOICES, "after the copy"));
+        await(() -> operator.improvise("log export invoices --archive " + store())
+                .err()
+                .contains("exported 2 records"));
+        var records = records(INVOICES, 2);
+        end();
+        for (int node = 1; node <= 3; node++) {
+            replace(dataDir(node), copies.get(node - 1));
+        }
+        beginIdle(nodes);
+        awaitHealthy();
+        for (var line : List.of("archive status", "explain cluster", "cluster health")) {
+            await(line, () -> operator.improvise(line).toString().contains("--newer-heads"));
+        }
+
+        assertContains(operator.run("archive resume --newer-heads"), "took 1 of 1 newer head");
+
+        assertContinues(INVOICES, records);
+        await(() -> operator.improvise("recovery end --yes").code() == 0);
         awaitHealthy();
         operator.assertAllRan();
     }

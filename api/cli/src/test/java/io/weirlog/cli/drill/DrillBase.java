@@ -153,6 +153,13 @@ abstract class DrillBase {
     /// Stops the node, copies its data directory, starts it, and returns the copy.
     Path copyOf(int node) throws IOException {
         nodes.stop(node);
+        var copy = copyOfStopped(node);
+        nodes.start(node);
+        awaitHealthy();
+        return copy;
+    }
+
+    Path copyOfStopped(int node) throws IOException {
         var original = dataDir(node);
         var copy = Files.createTempDirectory(folder, "copy").resolve("data");
         try (var files = Files.walk(original)) {
@@ -160,8 +167,6 @@ abstract class DrillBase {
                 Files.copy(file, copy.resolve(original.relativize(file)));
             }
         }
-        nodes.start(node);
-        awaitHealthy();
         return copy;
     }
 

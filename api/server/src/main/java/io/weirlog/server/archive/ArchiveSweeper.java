@@ -12,6 +12,7 @@ import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.store.UseMarks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -70,10 +71,11 @@ public final class ArchiveSweeper {
         // The floor alone would do, unless the controllers were put back from an older copy.
         var sweep = new Sweep(
                 List.of(Heads.of(floor), Heads.of(current)), Recovered.of(current), new SharedObjects(floor, current));
-        for (var prefix : floor.state().archives().sweptPrefixes()) {
-            if (!sparedPrefixes.contains(prefix)) {
-                sweep.cluster(prefix, floor.archivePrefix().equals(Optional.of(prefix)));
-            }
+        var swept = floor.state().archives().sweptPrefixes().stream()
+                .filter(prefix -> !sparedPrefixes.contains(prefix))
+                .toList();
+        for (var prefix : swept) {
+            sweep.cluster(prefix, floor.archivePrefix().equals(Optional.of(prefix)), swept);
         }
         if (sweep.firstFailure != null) {
             throw sweep.firstFailure;
@@ -135,6 +137,32 @@ public final class ArchiveSweeper {
         }
     }
 
+    /// Guards the objects of one partition that other clusters or histories need. A sweep can take hours, so it reads
+    /// the marks anew before its first deletion in each partition.
+    private final class Protection {
+        private final String prefix;
+        private final List<String> swept;
+        private long versionMin;
+        private boolean hasReadMarks;
+
+        Protection(String prefix, List<String> swept, long versionMin) {
+            this.prefix = prefix;
+            this.swept = swept;
+            this.versionMin = versionMin;
+        }
+
+        boolean allowsDeleting(ArchiveKey key) throws IOException {
+            if (!hasReadMarks) {
+                versionMin = Math.max(versionMin, new UseMarks(store, prefix).versionsEnd(swept));
+                hasReadMarks = true;
+            }
+            var now = image.get();
+            return key.version() >= versionMin
+                    && !now.isRecovering()
+                    && now.state().archives().sweptPrefixes().contains(prefix);
+        }
+    }
+
     @FunctionalInterface
     private interface FolderVisitor {
         void visit(String folder, String name) throws IOException;
@@ -154,7 +182,8 @@ public final class ArchiveSweeper {
             this.roots = roots;
         }
 
-        void cluster(String prefix, boolean isOwn) throws IOException {
+        /// @param swept the folders whose clusters need no more than the roots name
+        void cluster(String prefix, boolean isOwn, List<String> swept) throws IOException {
             var source = Manifest.Source.of(store);
             forEachFolder(
                     ArchiveKey.topicsFolder(prefix),
@@ -163,7 +192,7 @@ public final class ArchiveSweeper {
                             partition(
                                     folder,
                                     isOwn,
-                                    isOwn ? recovered.firstSweptVersion(archiveId) : 0,
+                                    new Protection(prefix, swept, isOwn ? recovered.firstSweptVersion(archiveId) : 0),
                                     Stream.concat(
                                                     roots.stream()
                                                             .map(heads -> heads.inUse(
@@ -198,15 +227,12 @@ public final class ArchiveSweeper {
             }
         }
 
-        private void partition(String folder, boolean isOwn, long versionMin, List<ObjectsInUse> users)
+        private void partition(String folder, boolean isOwn, Protection protection, List<ObjectsInUse> users)
                 throws IOException {
             store.forEachPage(folder, page -> {
                 for (var object : page.objects()) {
                     var key = ArchiveKey.parse(object.key());
-                    if (key.isPresent()
-                            && key.get().version() >= versionMin
-                            && isUnused(key.get(), isOwn, users)
-                            && !image.get().isRecovering()) {
+                    if (key.isPresent() && isUnused(key.get(), isOwn, users) && protection.allowsDeleting(key.get())) {
                         store.delete(object.key());
                         deleted++;
                     }

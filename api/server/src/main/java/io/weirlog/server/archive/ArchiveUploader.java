@@ -149,6 +149,7 @@ public final class ArchiveUploader {
             topicsIndex = image.index();
             topics = image.topics().stream().filter(ArchiveUploader::isUploaded).toList();
         }
+        var topicsFolder = ArchiveKey.topicsFolder(prefix);
         var found = new LinkedHashMap<TopicPartition, Led>();
         for (var topic : topics) {
             boolean compacted = TopicConfigs.effective(topic.configs()).isCompacted();
@@ -158,6 +159,7 @@ public final class ArchiveUploader {
                 var known = led.get(id);
                 if (known != null
                         && known.target().epoch().equals(epoch)
+                        && known.target().folder().startsWith(topicsFolder)
                         && known.target().compacted() == compacted) {
                     found.put(id, known);
                 } else if (ports.leading(id, epoch).isPresent()) {

@@ -19,6 +19,10 @@ public final class ArchiveCauses {
     private ArchiveCauses() {}
 
     static List<ArchiveFinding> of(BrokerReports.Answers answers) {
+        var taken = folderTaken(answers);
+        if (!taken.isEmpty()) {
+            return taken;
+        }
         var checkpoint = answers.archiveStores().stream()
                 .filter(BrokerArchiveStatus::getCheckpointOverdue)
                 .limit(1)
@@ -39,6 +43,10 @@ public final class ArchiveCauses {
         if (!ArchiveReporter.isArchived(topic)) {
             return List.of();
         }
+        var taken = folderTaken(snapshot.answers());
+        if (!taken.isEmpty()) {
+            return taken;
+        }
         var lag = Optional.ofNullable(snapshot.answers().archiveLags().get(topic.name())).stream();
         // A broker's last failure may name an object of another topic.
         var leaders = failing(snapshot.answers())
@@ -51,8 +59,24 @@ public final class ArchiveCauses {
     /// Returns notices for a health check. They are no problems: an outage of the store must not stop a rolling
     /// restart.
     public static List<String> notices(Snapshot snapshot) {
-        return of(snapshot.answers()).stream()
-                .map(finding -> ArchiveWords.of(finding).what())
+        var keeps = snapshot.answers().archiveStores().stream()
+                .filter(BrokerArchiveStatus::hasLongerKeep)
+                .map(broker ->
+                        "Broker " + broker.getBrokerId() + " has a shorter archive.keep.ms than another one, whose "
+                                + Words.time(Duration.ofMillis(ProtoTimes.millis(broker.getLongerKeep()))) + " apply.");
+        return Stream.concat(
+                        of(snapshot.answers()).stream()
+                                .map(finding -> ArchiveWords.of(finding).what()),
+                        keeps)
+                .toList();
+    }
+
+    /// Failed uploads and overdue checkpoints only follow from this cause, and their advice would mislead.
+    private static List<ArchiveFinding> folderTaken(BrokerReports.Answers answers) {
+        return answers.archiveStores().stream()
+                .filter(BrokerArchiveStatus::getFolderTaken)
+                .limit(1)
+                .<ArchiveFinding>map(broker -> new ArchiveFinding.FolderTaken(broker.getProblem()))
                 .toList();
     }
 

@@ -13,6 +13,9 @@ public sealed interface ArchiveFinding extends Finding {
 
     record StoreFails(BrokerId broker, String problem, Optional<Since> since) implements ArchiveFinding {}
 
+    /// A successor or another history of the cluster has its folder in the store.
+    record FolderTaken(String problem) implements ArchiveFinding {}
+
     /// @param problem the failure of an upload; empty if none failed
     record Behind(String topic, long bytes, Duration lag, String problem) implements ArchiveFinding {}
 

@@ -20,6 +20,14 @@ final class ArchiveWords {
                                 + " meanwhile, and uploads resume by themselves.",
                         List.of(Commands.weirlog("archive status")),
                         Map.of("broker_id", broker.toString()));
+            case ArchiveFinding.FolderTaken(var problem) ->
+                new FindingText(
+                        FindingKind.FINDING_KIND_ARCHIVE_FOLDER_TAKEN,
+                        "The archive has stopped: " + problem + ".",
+                        "This cluster was replaced by a restored one, its metadata went back, or a copy of it has run.",
+                        "Stop the producers, and look at the plan. New records stay on the disks, and have no backup meanwhile.",
+                        List.of(Commands.weirlog("archive resume --newer-heads --dry-run")),
+                        Map.of());
             case ArchiveFinding.Behind(var topic, var bytes, var lag, var problem) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_ARCHIVE_BEHIND,

@@ -170,6 +170,8 @@ public final class RpcTable {
         return Stream.of(
                 cluster(BackupServiceGrpc.getListBackupsMethod(), Rpc.Kind.READING, ALTER),
                 cluster(BackupServiceGrpc.getFlushArchiveMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(BackupServiceGrpc.getResumeArchiveMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(BackupServiceGrpc.getReleaseBackupMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(BackupServiceGrpc.getRestoreMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(BackupServiceGrpc.getAdoptBackupMethod(), Rpc.Kind.CHANGING, ALTER));
     }

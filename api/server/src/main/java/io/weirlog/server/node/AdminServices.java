@@ -84,7 +84,13 @@ final class AdminServices implements BrokerPart {
             var metadata = broker.metadata.requests();
             var local = devices.connect(services, broker.executor, broker.resources);
             var context = new BackupContext(
-                    archive.get().config(), archive.get().store(), broker.topics, metadata, broker.openings, local);
+                    archive.get().config(),
+                    archive.get().store(),
+                    archive.get().ownership(),
+                    broker.topics,
+                    metadata,
+                    broker.openings,
+                    local);
             var sweeper = new ArchiveSweeper(context.store(), metadata, broker.topics::image);
             var checkpointer =
                     broker.resources.opened(new Checkpointer(context, sweeper::sweep, devices.clock()::trustedMillis));

@@ -85,8 +85,8 @@ final class BrokerStorage implements AutoCloseable {
     private Optional<NodeArchive> openArchive(NodeConfig config, NodeIdentity identity, MeterRegistry registry)
             throws NodeStartException {
         return config.archive().isPresent()
-                ? Optional.of(resources.opened(
-                        new NodeArchive(config.archive().get(), identity.clusterId(), metadata, devices, registry)))
+                ? Optional.of(resources.opened(new NodeArchive(
+                        config.archive().get(), identity.clusterId(), self, metadata, devices, registry)))
                 : Optional.empty();
     }
 

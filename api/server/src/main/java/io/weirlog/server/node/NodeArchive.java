@@ -2,6 +2,7 @@ package io.weirlog.server.node;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.weirlog.common.BrokerId;
 import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
@@ -15,6 +16,7 @@ import io.weirlog.server.Timers;
 import io.weirlog.server.archive.ArchiveUploader;
 import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.restore.ArchiveFlush;
+import io.weirlog.server.restore.FolderOwnership;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.ArchiveRisk;
 import io.weirlog.server.status.UploadFlushes;
@@ -46,7 +48,7 @@ final class NodeArchive implements AutoCloseable {
     private final ArchiveConfig config;
     private final BrokerDevices.Archive devices;
     private final MeteredStore metered;
-    private final ClusterMarker marker;
+    private final FolderOwnership ownership;
     private final ObjectStore store;
     private final ScheduledExecutorService probes;
     private final List<ExecutorService> threads = new ArrayList<>();
@@ -59,6 +61,7 @@ final class NodeArchive implements AutoCloseable {
     NodeArchive(
             ArchiveConfig config,
             String clusterId,
+            BrokerId self,
             BrokerMetadata metadata,
             BrokerDevices machine,
             MeterRegistry registry)
@@ -71,9 +74,16 @@ final class NodeArchive implements AutoCloseable {
                     "cannot use archive.url " + config.location().url() + ": " + e.getMessage(), e);
         }
         metered = new MeteredStore(devices.store(), registry, InstantSource.system());
-        marker = new ClusterMarker(
+        var marker = new ClusterMarker(
                 metered, clusterId, metadata.feed()::image, metadata.client(), InstantSource.system());
-        store = new GuardedStore(metered, marker, config.location() instanceof StoreLocation.Folder);
+        ownership = new FolderOwnership(
+                new FolderOwnership.Ports(
+                        metered, marker, metadata.feed()::image, metadata::caughtUp, InstantSource.system()),
+                self,
+                config.keep(),
+                config.checkpointInterval());
+        store = new GuardedStore(
+                metered, marker, ownership::require, config.location() instanceof StoreLocation.Folder);
         probes = owned(Timers.named("weirlog-archive-probe"));
         timer = owned(Timers.named("weirlog-archive"));
         uploads = pool("weirlog-upload-", config.uploadThreads());
@@ -89,7 +99,7 @@ final class NodeArchive implements AutoCloseable {
             probes.execute(tried::countDown);
             var _ = tried.await(CLAIM_SECONDS_MAX, TimeUnit.SECONDS);
         }
-        var _ = Scheduler.nowAndEvery(Duration.ofMillis(PROBE_TICK_MILLIS), probes, "archive-probe", marker::tick);
+        var _ = Scheduler.nowAndEvery(Duration.ofMillis(PROBE_TICK_MILLIS), probes, "archive-probe", ownership::tick);
     }
 
     private void claim() {
@@ -97,7 +107,7 @@ final class NodeArchive implements AutoCloseable {
             // The marker reports a folder that could not be created.
             var _ = root.toFile().mkdirs();
         }
-        marker.tick();
+        ownership.tick();
     }
 
     private Executor pool(String name, int size) {
@@ -112,6 +122,10 @@ final class NodeArchive implements AutoCloseable {
 
     ArchiveConfig config() {
         return config;
+    }
+
+    FolderOwnership ownership() {
+        return ownership;
     }
 
     /// The whole store, with the folders of all clusters.
@@ -145,7 +159,8 @@ final class NodeArchive implements AutoCloseable {
     ArchiveReporter.Source status() {
         return new ArchiveReporter.Source(
                 config,
-                () -> marker.failure().or(metered::failure),
+                () -> ownership.failure().or(metered::failure),
+                ownership::status,
                 uploading().uploader()::lags,
                 uploading().risk());
     }

@@ -17,8 +17,12 @@ import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FlushArchiveResponse;
 import io.weirlog.v1.ListBackupsResponse;
+import io.weirlog.v1.ReleaseBackupRequest;
+import io.weirlog.v1.ReleaseBackupResponse;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoreResponse;
+import io.weirlog.v1.ResumeArchiveRequest;
+import io.weirlog.v1.ResumeArchiveResponse;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.util.Optional;
@@ -49,6 +53,8 @@ public final class BackupApi {
         return new ServiceBuilder(BackupServiceGrpc.getServiceDescriptor())
                 .async(BackupServiceGrpc.getListBackupsMethod(), _ -> later(this::list))
                 .async(BackupServiceGrpc.getFlushArchiveMethod(), request -> flush(request.getTopic(), flushes))
+                .async(BackupServiceGrpc.getResumeArchiveMethod(), this::resume)
+                .async(BackupServiceGrpc.getReleaseBackupMethod(), this::release)
                 .add(BackupServiceGrpc.getRestoreMethod(), ServerCalls.asyncServerStreamingCall(this::restore))
                 .async(BackupServiceGrpc.getAdoptBackupMethod(), this::adopt)
                 .build();
@@ -67,6 +73,8 @@ public final class BackupApi {
                 response.addBackupsBuilder()
                         .setName(backup.name())
                         .setOwn(backup.equals(own))
+                        .addAllUsedBy(backup.users())
+                        .setSuccessor(backup.successor().orElse(""))
                         .setCheckpointTime(ProtoTimes.timestamp(keys.getLast().time()));
             }
         }
@@ -108,6 +116,15 @@ public final class BackupApi {
     private CompletableFuture<AdoptBackupResponse> adopt(AdoptBackupRequest request) {
         var calls = new ClusterCalls(context(), Context.current()::isCancelled);
         return inTurn(() -> new Adoption(context(), context().find(request.getBackup())).run(request, calls));
+    }
+
+    private CompletableFuture<ReleaseBackupResponse> release(ReleaseBackupRequest request) {
+        return inTurn(() -> new Adoption(context(), context().find(request.getBackup())).release(request.getUser()));
+    }
+
+    private CompletableFuture<ResumeArchiveResponse> resume(ResumeArchiveRequest request) {
+        var calls = new ClusterCalls(context(), Context.current()::isCancelled);
+        return inTurn(() -> new Resumption(context(), calls).run(request));
     }
 
     private <T> CompletableFuture<T> inTurn(Callable<T> work) {

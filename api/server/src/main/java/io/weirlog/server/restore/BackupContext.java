@@ -16,6 +16,7 @@ import java.util.Optional;
 public record BackupContext(
         ArchiveConfig config,
         ObjectStore store,
+        FolderOwnership ownership,
         TopicLookup topics,
         MetadataClient metadata,
         TopicOpenings openings,

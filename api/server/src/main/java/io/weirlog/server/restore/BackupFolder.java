@@ -1,13 +1,13 @@
 package io.weirlog.server.restore;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.store.ObjectKeys;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.store.OwnerNotes;
+import io.weirlog.server.store.UseMarks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +28,7 @@ record BackupFolder(ObjectStore store, String name) {
         return names.stream().map(name -> new BackupFolder(store, name)).toList();
     }
 
-    /// Finds a backup by its name, or the only one with checkpoints that has this cluster id.
+    /// Finds a backup by its name, or the only one with checkpoints that has this cluster id. Adopted ones come last.
     ///
     /// @param wanted empty for any cluster id
     /// @param own is found only by its name
@@ -42,10 +42,15 @@ record BackupFolder(ObjectStore store, String name) {
                 known.add(backup.name);
             }
         }
-        var matching = known.stream()
-                .filter(name ->
-                        wanted.isEmpty() || name.replaceFirst("\\.[^.]*$", "").equals(wanted))
-                .toList();
+        var current = new ArrayList<String>();
+        var adopted = new ArrayList<String>();
+        for (var name : known) {
+            var backup = new BackupFolder(store, name);
+            if (wanted.isEmpty() || backup.clusterId().equals(wanted)) {
+                (backup.successor().isEmpty() ? current : adopted).add(name);
+            }
+        }
+        var matching = current.isEmpty() ? adopted : current;
         if (matching.size() == 1) {
             return new BackupFolder(store, matching.getFirst());
         }
@@ -101,19 +106,26 @@ record BackupFolder(ObjectStore store, String name) {
                 "the backup " + name + " has no sound checkpoint, or another cluster has adopted it");
     }
 
-    /// Records that another cluster reads objects of this folder.
+    String clusterId() {
+        return name.replaceFirst("\\.[^.]*$", "");
+    }
+
+    Optional<String> successor() throws IOException {
+        return OwnerNotes.read(store, name).successor();
+    }
+
+    /// Keeps all sweeps from the objects that the folder's checkpoints can name, because another cluster reads them.
     void markUsedBy(String backup) throws IOException {
-        store.put(usersFolder() + backup, ObjectStore.Body.of(backup.getBytes(UTF_8)));
+        var keys = checkpoints();
+        marks().put(backup, keys.isEmpty() ? Long.MAX_VALUE : keys.getLast().index() + 1);
     }
 
     List<String> users() throws IOException {
-        return keys(usersFolder()).stream()
-                .map(key -> key.substring(usersFolder().length()))
-                .toList();
+        return marks().users();
     }
 
-    private String usersFolder() {
-        return name + "/restored-by/";
+    UseMarks marks() {
+        return new UseMarks(store, name);
     }
 
     private List<String> keys(String folder) throws IOException {

@@ -12,7 +12,6 @@ import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +38,6 @@ public final class Checkpointer implements AutoCloseable {
     private final Sweep sweep;
     private final LongSupplier trustedMillis;
     private final long intervalMillis;
-    private final long keepMillis;
     private final ScheduledExecutorService writer = Timers.named("weirlog-checkpoint");
     private final ScheduledExecutorService sweeper = Timers.named("weirlog-sweep");
 
@@ -63,7 +61,6 @@ public final class Checkpointer implements AutoCloseable {
         this.context = context;
         this.sweep = sweep;
         intervalMillis = context.config().checkpointInterval().toMillis();
-        keepMillis = context.config().keep().toMillis();
         var _ = Scheduler.every(Duration.ofMillis(intervalMillis), writer, "archive-checkpoint", this::tick);
         var _ = Scheduler.every(Duration.ofMillis(intervalMillis), sweeper, "archive-sweep", this::sweepIfDue);
     }
@@ -91,6 +88,7 @@ public final class Checkpointer implements AutoCloseable {
                 currentMillis = keys.getLast().millis();
             }
             if (rank == 0 || System.currentTimeMillis() - currentMillis > (rank + 1) * intervalMillis) {
+                context.ownership().check();
                 var all = Stream.concat(keys.stream(), Stream.of(write(context, keys)))
                         .sorted(Comparator.comparing(CheckpointKey::text))
                         .toList();
@@ -133,9 +131,13 @@ public final class Checkpointer implements AutoCloseable {
     }
 
     private void prune(List<CheckpointKey> keys, long nowMillis) throws IOException {
-        if (context.image().isRecovering()) {
+        // The cluster may have moved to a new folder since the listing.
+        var own = CheckpointKey.folder(context.own().name());
+        if (context.image().isRecovering()
+                || !keys.stream().allMatch(key -> key.text().startsWith(own))) {
             return;
         }
+        long keepMillis = context.ownership().keepMillis();
         for (var key : CheckpointRetention.expired(
                 keys, nowMillis, keepMillis, context.config().interval().toMillis())) {
             context.store().delete(key.text());
@@ -150,32 +152,24 @@ public final class Checkpointer implements AutoCloseable {
         }
         try {
             var checkpoint = context.own().read(key.get(), LOG::warn);
-            if (checkpoint.isPresent()) {
-                nextSweepNanos =
-                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(keepMillis / CheckpointRetention.STEPS);
-                sweep.run(checkpoint.get().image(), revivedBackups());
+            var image = checkpoint.isPresent() ? checkpoint.get().image() : MetadataImage.EMPTY;
+            if (image.archivePrefix().equals(context.image().archivePrefix())
+                    && !context.image().isRecovering()) {
+                context.ownership().check();
+                nextSweepNanos = System.nanoTime()
+                        + TimeUnit.MILLISECONDS.toNanos(context.ownership().keepMillis() / CheckpointRetention.STEPS);
+                var spared = AdoptedBackups.expire(context.store(), image);
+                // The sweep must see each topic that was restored from a checkpoint that is deleted by now.
+                context.ownership().catchUp();
+                sweep.run(image, spared);
             }
         } catch (IOException | RuntimeException e) {
             warn("the archive's sweep", e);
         }
     }
 
-    /// An adoption deletes a backup's checkpoints. New ones show that its cluster runs again and needs its objects.
-    private Set<String> revivedBackups() throws IOException {
-        var revived = new HashSet<String>();
-        for (var name : context.image().state().archives().adopted()) {
-            if (!new BackupFolder(context.store(), name).checkpoints().isEmpty()) {
-                LOG.warn(
-                        "the adopted backup {} has checkpoints, so its objects stay: adopt it again once its cluster is gone",
-                        name);
-                revived.add(name);
-            }
-        }
-        return revived;
-    }
-
     private void warn(String task, Exception failure) {
-        if (!writer.isShutdown()) {
+        if (!writer.isShutdown() && context.ownership().conflict().isEmpty()) {
             LOG.warn(
                     "{} failed and will be repeated: {}",
                     task,

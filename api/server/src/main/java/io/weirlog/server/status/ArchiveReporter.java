@@ -45,6 +45,7 @@ public final class ArchiveReporter implements AutoCloseable {
     public record Source(
             ArchiveConfig config,
             Supplier<Optional<StoreFailure>> failure,
+            Supplier<BrokerArchiveStatus> folder,
             Supplier<List<ArchiveLag>> lags,
             ArchiveRisk risk) {
         boolean isOverdue(ArchiveLag lag) {
@@ -129,6 +130,7 @@ public final class ArchiveReporter implements AutoCloseable {
                     .build();
         }
         var config = source.get().config();
+        status.mergeFrom(source.get().folder().get());
         source.get()
                 .failure()
                 .get()

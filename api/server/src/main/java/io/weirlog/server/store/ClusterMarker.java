@@ -10,7 +10,6 @@ import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -55,11 +54,30 @@ public final class ClusterMarker {
         this.image = image;
         this.metadata = metadata;
         this.clock = clock;
-        candidate =
-                clusterId + "." + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits(), 10);
+        candidate = newFolder(clusterId);
     }
 
-    private static String key(String prefix) {
+    public static String newFolder(String clusterId) {
+        return clusterId + "." + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits(), 10);
+    }
+
+    public static void put(ObjectStore store, String folder, String clusterId) throws IOException {
+        store.put(key(folder), OwnerNotes.text("This folder is the archive of the Weirlog cluster " + clusterId + "."));
+    }
+
+    public static boolean exists(ObjectStore store, String folder) throws IOException {
+        try {
+            store.get(key(folder), 0, 1, OutputStream.nullOutputStream());
+            return true;
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.MISSING) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    static String key(String prefix) {
         return prefix + "/cluster";
     }
 
@@ -84,8 +102,7 @@ public final class ClusterMarker {
 
     private void claim() throws IOException {
         candidateMayExist = true;
-        var text = "This folder is the archive of the Weirlog cluster " + clusterId + ".\n";
-        store.put(key(candidate), ObjectStore.Body.of(text.getBytes(StandardCharsets.UTF_8)));
+        put(store, candidate, clusterId);
         var _ = metadata.propose(new MetadataCommand.AlterArchive(
                         new RequestId(UUID.randomUUID()), new ArchiveRequest.Claim(candidate)))
                 .join();
@@ -93,35 +110,64 @@ public final class ClusterMarker {
 
     private void deleteLostCandidate() throws IOException {
         var claimed = image.get().archivePrefix();
-        if (candidateMayExist && claimed.isPresent() && !claimed.get().equals(candidate)) {
+        if (candidateMayExist && claimed.isPresent()) {
             candidateMayExist = false;
-            store.delete(key(candidate));
+            if (!claimed.get().equals(candidate)) {
+                store.delete(key(candidate));
+            }
         }
     }
 
     /// Returns whether the latest request for the marker succeeded.
-    boolean isFound() {
+    public boolean isFound() {
         return found;
     }
 
-    /// Reads the marker, and fails unless it exists.
-    void verify() throws IOException {
-        var key = key(image.get()
+    public String folder() throws StoreException {
+        return image.get()
                 .archivePrefix()
                 .orElseThrow(() -> new StoreException(
-                        StoreException.Kind.RETRIABLE, "the cluster has not claimed a folder in the store yet")));
+                        StoreException.Kind.RETRIABLE, "the cluster has not claimed a folder in the store yet"));
+    }
+
+    /// Reads the marker, and fails unless it exists.
+    public void verify() throws IOException {
+        var folder = folder();
         try {
-            store.get(key, 0, 1, OutputStream.nullOutputStream());
+            if (!exists(store, folder)) {
+                throw new StoreException(
+                        StoreException.Kind.REFUSED,
+                        "the store lacks this cluster's marker " + key(folder) + ": " + causeOfAbsence(folder));
+            }
         } catch (StoreException e) {
-            throw failed(e.kind() == StoreException.Kind.MISSING ? foreign(key) : e);
+            throw failed(e);
         }
         succeeded();
     }
 
-    private static StoreException foreign(String key) {
-        return new StoreException(
-                StoreException.Kind.REFUSED,
-                "the store lacks this cluster's marker " + key + ": all brokers need the same bucket or shared folder");
+    /// Fails unless the store has the marker, or the note of a successor in its place.
+    void verifyForReading() throws IOException {
+        try {
+            verify();
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.REFUSED
+                    || OwnerNotes.read(store, folder()).successor().isEmpty()) {
+                throw e;
+            }
+        }
+    }
+
+    private String causeOfAbsence(String folder) throws IOException {
+        if (store.list(folder + "/", Optional.empty()).folders().isEmpty()) {
+            return "all brokers need the same bucket or shared folder, and this one "
+                    + (store.list("", Optional.empty()).folders().isEmpty()
+                            ? "is empty"
+                            : "has nothing of this cluster");
+        }
+        return OwnerNotes.read(store, folder)
+                .successor()
+                .map(name -> "the cluster " + name + " has adopted the folder")
+                .orElse("the folder has other objects, so it is an incomplete copy, or the marker was deleted");
     }
 
     private synchronized void succeeded() {

@@ -9,17 +9,25 @@ import java.util.Optional;
 /// Refuses to use a store that lacks the cluster's marker. Otherwise a leader would commit objects that no other
 /// broker can read, and all replicas would delete their copies.
 ///
+/// @param owner guards writes and deletions
 /// @param verifiesEachTime true for a folder, which can be unmounted at any time and is cheap to ask
-public record GuardedStore(ObjectStore store, ClusterMarker marker, boolean verifiesEachTime) implements ObjectStore {
+public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner, boolean verifiesEachTime)
+        implements ObjectStore {
+    @FunctionalInterface
+    public interface Owner {
+        /// Fails unless this history of the metadata owns the cluster's folder (A8).
+        void require() throws IOException;
+    }
+
     @Override
     public void put(String key, Body body) throws IOException {
-        requireMarker();
+        requireOwner();
         store.put(key, body);
     }
 
     @Override
     public void delete(String key) throws IOException {
-        requireMarker();
+        requireOwner();
         store.delete(key);
     }
 
@@ -30,7 +38,7 @@ public record GuardedStore(ObjectStore store, ClusterMarker marker, boolean veri
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.MISSING) {
                 // An object is not lost if this is the wrong store.
-                marker.verify();
+                marker.verifyForReading();
             }
             throw e;
         }
@@ -38,11 +46,14 @@ public record GuardedStore(ObjectStore store, ClusterMarker marker, boolean veri
 
     @Override
     public Page list(String folder, Optional<String> token) throws IOException {
-        requireMarker();
+        if (verifiesEachTime || !marker.isFound()) {
+            marker.verifyForReading();
+        }
         return store.list(folder, token);
     }
 
-    private void requireMarker() throws IOException {
+    private void requireOwner() throws IOException {
+        owner.require();
         if (verifiesEachTime || !marker.isFound()) {
             marker.verify();
         }

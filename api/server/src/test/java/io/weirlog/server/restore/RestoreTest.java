@@ -383,24 +383,27 @@ class RestoreTest {
     void anAdoptedBackupIsSparedWhileItsClusterRunsAndPassesToTheNextAdopter() throws Exception {
         String first;
         String second;
-        try (var old = start(setup("old"));
-                var node = start(setup("new").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+        try (var old = start(setup("old"))) {
             first = scene.backupOf(old.client()).name();
+            old.create("orders", 1, TIERED);
+            write(old.client(), "orders", 0, 1);
+            scene.awaitBackup(old.client(), "orders");
+        }
+        try (var node = start(setup("new"))) {
             second = scene.backupOf(node.client()).name();
             node.client().backups().adopt(first, true);
-            scene.backupOf(old.client());
-            for (var one : List.of(old, node)) {
-                one.create("orders", 1, TIERED);
-                write(one.client(), "orders", 0, 1);
-                scene.awaitBackup(one.client(), "orders");
-            }
+        }
+        // Version 0.3.0 runs again once an operator puts its marker back.
+        var marker = Files.writeString(scene.root().resolve(first + "/cluster"), "marker");
+        try (var node = start(setup("new").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+            node.create("orders", 1, TIERED);
+            write(node.client(), "orders", 0, 1);
+            scene.awaitBackup(node.client(), "orders");
             node.client().admin().deleteTopic("orders");
             await("a sweep", () -> scene.files(second, ".records").isEmpty());
             assertFalse(scene.files(first, ".records").isEmpty());
         }
-        for (var checkpoint : scene.files(first + "/checkpoints/", "")) {
-            Files.delete(checkpoint);
-        }
+        Files.delete(marker);
         try (var node = start(setup("third").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
             node.client().backups().adopt(second, true);
             await(

@@ -53,10 +53,10 @@ class ClusterMarkerTest {
         });
         var loser = broker(unshared);
         loser.tick();
-        fails(Kind.REFUSED, () -> new GuardedStore(unshared, loser, false).put("a", BODY));
-        fails(Kind.REFUSED, () -> new GuardedStore(unshared, loser, false).delete("a"));
+        fails(Kind.REFUSED, () -> new GuardedStore(unshared, loser, () -> {}, false).put("a", BODY));
+        fails(Kind.REFUSED, () -> new GuardedStore(unshared, loser, () -> {}, false).delete("a"));
         assertEquals(Set.of(), unshared.objects().keySet());
-        new GuardedStore(shared, winner, false).put("a", BODY);
+        new GuardedStore(shared, winner, () -> {}, false).put("a", BODY);
         assertEquals(1, shared.calls(Call.GET), "a found marker is not read again within a minute");
     }
 
@@ -93,7 +93,7 @@ class ClusterMarkerTest {
     void readsOfTheMarkerDoNotHideRefusedWrites() {
         broker(shared).tick();
         var metered = new MeteredStore(shared, new SimpleMeterRegistry(), () -> now);
-        var store = new GuardedStore(metered, broker(metered), true);
+        var store = new GuardedStore(metered, broker(metered), () -> {}, true);
         shared.inject((call, _) -> call == Call.PUT ? Fault.REFUSED : Fault.NONE);
         var first = now;
         fails(Kind.REFUSED, () -> store.put("a", BODY));

@@ -1,0 +1,42 @@
+package io.weirlog.cli.archive;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "release",
+        description = {
+            "Confirm that a cluster that has restored from a backup is gone.",
+            "The backup's objects are then no longer kept for it."
+        })
+final class ArchiveReleaseCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "BACKUP", description = "A backup's name, or its cluster's id.")
+    private String backup = "";
+
+    @Parameters(
+            index = "1",
+            paramLabel = "USER",
+            description = "The gone cluster, as `archive list` shows it under USED BY.")
+    private String user = "";
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        try (var client = bootstrap.client()) {
+            confirmation.require(streams(), "Is the cluster of " + user + " gone for good?", "released");
+            var name = client.backups().release(backup, user).getBackup();
+            print(
+                    () -> "released " + name + ": its objects are no longer kept for " + user,
+                    () -> Json.object("released", name));
+        }
+        return ExitCode.OK;
+    }
+}

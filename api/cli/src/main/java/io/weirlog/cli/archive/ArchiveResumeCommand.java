@@ -1,0 +1,110 @@
+package io.weirlog.cli.archive;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Quantities;
+import io.weirlog.cli.support.TextTable;
+import io.weirlog.v1.ResumeArchiveResponse;
+import java.time.Duration;
+import java.util.StringJoiner;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "resume",
+        description = {
+            "Upload to a new folder, after a successor or another history has taken this cluster's.",
+            "The former folder stays restorable."
+        })
+final class ArchiveResumeCommand extends ClientCommand {
+    /// The broker lists the objects of every archived partition.
+    private static final Duration TIMEOUT = Duration.ofHours(1);
+
+    @Option(
+            names = "--newer-heads",
+            description = "Continue after the records that the other history has archived. This opens a recovery.")
+    private boolean newerHeads;
+
+    @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+    private boolean dryRun;
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        try (var client = bootstrap.client()) {
+            var plan = client.backups().planResumption(newerHeads, TIMEOUT);
+            if (dryRun || !plan.getNeeded()) {
+                print(() -> planText(plan), () -> json(plan));
+                return ExitCode.OK;
+            }
+            planText(plan).lines().forEach(streams()::report);
+            confirmation.require(streams(), "Take a new folder?", "changed");
+            var result = client.backups().resume(newerHeads, TIMEOUT);
+            print(() -> result.getNeeded() ? resultText(result) : planText(result), () -> json(result));
+        }
+        return ExitCode.OK;
+    }
+
+    private String planText(ResumeArchiveResponse plan) {
+        var lines = new StringJoiner("\n");
+        lines.add(
+                plan.getNeeded()
+                        ? "this cluster would leave the folder " + plan.getFormerFolder()
+                        : "this cluster owns the folder " + plan.getFormerFolder() + ": nothing changes");
+        if (plan.getHeadCount() > 0) {
+            var table = new TextTable("TOPIC", "PARTITION", "OWN END", "NEWER START", "NEWER END", "TAKEN");
+            var refusal = newerHeads ? "no: the logs may differ" : "only with --newer-heads";
+            plan.getHeadsList()
+                    .forEach(head -> table.row(
+                            head.getTopic(),
+                            head.getPartition(),
+                            head.getOwnEndOffset(),
+                            head.getStartOffset(),
+                            head.getEndOffset(),
+                            head.getTaken() ? "yes" : refusal));
+            lines.add(table.toString());
+        }
+        if (plan.getOtherTopicsCount() > 0) {
+            lines.add("only a restore brings the other history's records of "
+                    + String.join(", ", plan.getOtherTopicsList()));
+        }
+        return lines.toString();
+    }
+
+    private static String resultText(ResumeArchiveResponse result) {
+        var text = "this cluster uploads to " + result.getFolder() + " now; the backup " + result.getFormerFolder()
+                + " stays as it is";
+        return result.getTakenCount() == 0
+                ? text
+                : text + "\ntook " + result.getTakenCount() + " of "
+                        + Quantities.count(result.getHeadCount(), "newer head")
+                        + "; a recovery is open: see `weirlog recovery status`";
+    }
+
+    private static JsonObject json(ResumeArchiveResponse result) {
+        var json = Json.object("former_folder", result.getFormerFolder());
+        json.addProperty("folder", result.getFolder());
+        json.addProperty("needed", result.getNeeded());
+        json.addProperty("head_count", result.getHeadCount());
+        json.addProperty("taken_count", result.getTakenCount());
+        json.add("heads", Json.array(result.getHeadsList(), head -> {
+            var one = Json.object("topic", head.getTopic());
+            one.addProperty("partition", head.getPartition());
+            one.addProperty("own_end_offset", head.getOwnEndOffset());
+            one.addProperty("start_offset", head.getStartOffset());
+            one.addProperty("end_offset", head.getEndOffset());
+            one.addProperty("taken", head.getTaken());
+            return one;
+        }));
+        json.add("other_topics", Json.array(result.getOtherTopicsList(), JsonPrimitive::new));
+        return json;
+    }
+}

@@ -1,0 +1,54 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.log.store.ObjectStore;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.store.ClusterMarker;
+import io.weirlog.server.store.OwnerNotes;
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Prepares a sweep of the adopted backups. Their checkpoints go once the adoption is `archive.keep.ms` old. Their
+/// objects go one sweep later, so that a restore from one of those checkpoints can finish.
+final class AdoptedBackups {
+    private static final Logger LOG = LoggerFactory.getLogger(AdoptedBackups.class);
+
+    private AdoptedBackups() {}
+
+    /// Deletes the expired checkpoints, and returns the backups whose objects must stay.
+    static Set<String> expire(ObjectStore store, MetadataImage floor) throws IOException {
+        var spared = new TreeSet<String>();
+        for (var name : floor.state().archives().adopted()) {
+            var keys = new BackupFolder(store, name).checkpoints();
+            var notes = OwnerNotes.read(store, name);
+            boolean hasMarker = ClusterMarker.exists(store, name);
+            if (hasMarker && keys.isEmpty() && notes.successors().isEmpty()) {
+                // An adoption by version 0.3.0 deleted the checkpoints, and left the marker.
+                OwnerNotes.handOver(store, name, floor.archivePrefix().orElseThrow(), floor.index());
+            } else if (hasMarker || notes.successors().isEmpty()) {
+                LOG.warn(
+                        "the cluster of the adopted backup {} may run, so its objects stay: adopt it again once it is gone",
+                        name);
+            } else if (isReleased(notes, floor)) {
+                if (keys.isEmpty()) {
+                    continue;
+                }
+                for (var key : keys) {
+                    store.delete(key.text());
+                }
+            }
+            spared.add(name);
+        }
+        return spared;
+    }
+
+    /// Another cluster may have adopted the backup since, or this one may have adopted it again.
+    private static boolean isReleased(OwnerNotes notes, MetadataImage floor) {
+        var archives = floor.state().archives();
+        return notes.successors().stream()
+                .allMatch(note -> archives.adopted().contains(note.name())
+                        || (note.name().equals(archives.prefix().orElseThrow()) && note.index() <= floor.index()));
+    }
+}

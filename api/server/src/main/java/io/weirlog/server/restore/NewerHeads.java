@@ -1,0 +1,258 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.archive.ArchiveKey;
+import io.weirlog.log.archive.DamagedObjectException;
+import io.weirlog.log.archive.Loss;
+import io.weirlog.log.archive.Manifest;
+import io.weirlog.log.archive.ObjectReader;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordBatch;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.archive.StoredHeads;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FetchRequest;
+import io.weirlog.v1.Isolation;
+import io.weirlog.v1.ListOffsetsRequest;
+import io.weirlog.v1.NewerHead;
+import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.StartPosition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Finds the heads that another history has reached in this cluster's folder, and compares them with the logs.
+///
+/// It reads the newest manifests, because checkpoints lack the last uploads, whose local copies may be gone. A manifest
+/// lists only committed records, even if no head has ever named it.
+///
+/// @param other the other history's newest checkpoint, which tells what that history has deleted
+record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, MetadataImage other) {
+    /// Failed rounds and damage can put other manifests before the last committed one.
+    private static final int CANDIDATES = 8;
+
+    private static final long FETCH_WAIT_MILLIS = 5_000;
+
+    /// @param head with the version of the one that it would replace
+    record Found(TopicPartition id, String topic, ArchiveHead own, ArchiveHead head, long keyVersion) {
+        ArchiveRequest.HeadChange change() {
+            return new ArchiveRequest.HeadChange(id, head.lastEpoch().orElseThrow(), head);
+        }
+
+        NewerHead describe(boolean taken) {
+            return NewerHead.newBuilder()
+                    .setTopic(topic)
+                    .setPartition(id.partition())
+                    .setOwnEndOffset(own.end().value())
+                    .setStartOffset(head.start().value())
+                    .setEndOffset(head.end().value())
+                    .setTaken(taken)
+                    .build();
+        }
+    }
+
+    /// The disks have all records of a compacted topic, so its head cannot move without them.
+    static boolean isSearched(TopicImage topic) {
+        return TopicConfigs.effective(topic.configs()).isTiered() && !BackupTopics.isImporting(topic);
+    }
+
+    /// @param versionsEnd uploads from this version on are this history's own
+    List<Found> find(long versionsEnd) {
+        var ids = image.topics().stream()
+                .filter(topic -> versionsEnd > 0 && isSearched(topic))
+                .flatMap(topic ->
+                        topic.partitions().stream().map(one -> new TopicPartition(topic.id(), one.partition())))
+                .toList();
+        return ClusterCalls.concurrently(ids, id -> calls.retry(() -> find(id, versionsEnd))).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<Found> find(TopicPartition id, long versionsEnd) throws IOException {
+        var topic = image.topic(id.topicId()).orElseThrow();
+        var own = image.archiveHead(id)
+                .orElse(ArchiveHead.emptyAt(Offset.ZERO, Optional.empty(), ArchiveHead.NO_VERSION));
+        // A leader begins an empty head at its log's start, up to which the lost history had deleted the local copy.
+        boolean beganAnew = own.contents().isEmpty()
+                && image.history().hasHadRecovery()
+                && own.version() > image.history().skipped();
+        var start = new Offset(Math.max(
+                beganAnew ? 0 : own.start().value(),
+                other.archiveHead(id).map(head -> head.start().value()).orElse(0L)));
+        var path = ArchiveKey.partitionFolder(folder.name(), topic.archive().id(), id.partition());
+        var best = Optional.<Found>empty();
+        long endMin = own.end().value() + (beganAnew ? 0 : 1);
+        for (var key : newestManifests(path, versionsEnd)) {
+            var head = read(key.in(path), start, own.version());
+            if (head.isPresent() && head.get().end().value() >= endMin) {
+                best = Optional.of(new Found(id, topic.name(), own, head.get(), key.version()));
+                endMin = head.get().end().value() + 1;
+            }
+        }
+        return best;
+    }
+
+    private List<ArchiveKey> newestManifests(String path, long versionsEnd) throws IOException {
+        var keys = new TreeSet<>(Comparator.comparingLong(ArchiveKey::version)
+                .thenComparingLong(ArchiveKey::random)
+                .reversed());
+        folder.store().forEachPage(path, page -> {
+            page.objects().stream()
+                    .flatMap(object -> ArchiveKey.parse(object.key()).stream())
+                    .filter(key -> key.kind() == ArchiveKey.Kind.MANIFEST && key.version() < versionsEnd)
+                    .forEach(keys::add);
+            while (keys.size() > CANDIDATES) {
+                keys.removeLast();
+            }
+        });
+        return List.copyOf(keys);
+    }
+
+    private Optional<ArchiveHead> read(String key, Offset start, long version) throws IOException {
+        try {
+            return StoredHeads.of(key, start, version, source())
+                    .filter(head -> head.lastEpoch().isPresent());
+        } catch (IOException e) {
+            if (!Loss.isCause(e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /// Leaves out the partitions in which this cluster may have other records at the same offsets.
+    List<Found> continuingLogs(List<Found> heads) {
+        return ClusterCalls.concurrently(
+                        heads, found -> Optional.of(found).filter(_ -> calls.retry(() -> continuesLog(found))))
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /// Two histories use the same leader epochs, so only the last batch that both should have tells them apart.
+    private boolean continuesLog(Found found) throws IOException {
+        if (image.partition(found.id()).flatMap(PartitionImage::leader).isEmpty()) {
+            throw RestoreProblems.refused(found.topic() + "-" + found.id().partition()
+                    + " has no leader whose log could be compared: see `weirlog explain topic " + found.topic() + "`");
+        }
+        if (!extendsArchive(found)) {
+            return false;
+        }
+        long start = offset(found, StartPosition.newBuilder().setEarliest(StartPosition.Earliest.getDefaultInstance()));
+        long end = offset(found, StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()));
+        long last = Math.min(end, found.head().end().value()) - 1;
+        if (last < Math.max(start, found.own().end().value())) {
+            return true;
+        }
+        try {
+            return archivedBatch(found.head(), new Offset(last)).equals(Optional.of(localBatch(found, last)));
+        } catch (MalformedBatchException e) {
+            throw new DamagedObjectException(found.head().manifestKey().orElseThrow(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// The other history sweeps the manifests that it has replaced, so a missing one is no contradiction.
+    private boolean extendsArchive(Found found) throws IOException {
+        try {
+            return !found.own().end().isAfter(found.head().start()) || includes(found.head(), found.own(), source());
+        } catch (IOException e) {
+            if (!Loss.isCause(e)) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    /// Whether a head names the last object of an earlier one, so that both belong to one history up to there.
+    static boolean includes(ArchiveHead head, ArchiveHead earlier, Manifest.Source source) throws IOException {
+        if (earlier.manifestKey().isEmpty() || earlier.manifestKey().equals(head.manifestKey())) {
+            return true;
+        }
+        var last = earlier.end().plus(-1);
+        return head.manifestKey().isPresent()
+                && source.read(head.manifestKey().get())
+                        .objectAt(last, source)
+                        .equals(source.read(earlier.manifestKey().get()).objectAt(last, source));
+    }
+
+    private long offset(Found found, StartPosition.Builder position) {
+        var request = ListOffsetsRequest.newBuilder().setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
+        request.addPartitionsBuilder()
+                .setTopic(found.topic())
+                .setTopicId(Uuids.bytes(found.id().topicId()))
+                .setPartition(found.id().partition())
+                .setPosition(position);
+        return calls.call(
+                        ConsumerServiceGrpc.getListOffsetsMethod(),
+                        request.build(),
+                        response -> Stream.of(response.getOffsets(0).getProblem()))
+                .getOffsets(0)
+                .getOffset();
+    }
+
+    private ByteBuffer localBatch(Found found, long offset) throws MalformedBatchException {
+        var request = FetchRequest.newBuilder()
+                .setForm(RecordForm.RECORD_FORM_BATCHES)
+                .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED)
+                .setMinBytes(1)
+                .setMaxBytes(1)
+                .setMaxWait(ProtoTimes.duration(FETCH_WAIT_MILLIS));
+        request.addPartitionsBuilder()
+                .setTopic(found.topic())
+                .setTopicId(Uuids.bytes(found.id().topicId()))
+                .setPartition(found.id().partition())
+                .setOffset(offset);
+        var fetched = calls.call(
+                ConsumerServiceGrpc.getFetchMethod(),
+                request.build(),
+                response -> Stream.of(response.getPartitions(0).getProblem()));
+        return batchAt(fetched.getPartitions(0).getBatches().asReadOnlyByteBuffer(), offset)
+                .orElseThrow(() -> new ProblemException(RestoreProblems.transientFailure(
+                        ErrorReason.ERROR_REASON_STORAGE_FAILED,
+                        "the leader of topic " + found.topic() + " sent no batch")));
+    }
+
+    private Optional<ByteBuffer> archivedBatch(ArchiveHead head, Offset offset)
+            throws IOException, MalformedBatchException {
+        if (offset.isBefore(head.start())) {
+            return Optional.empty();
+        }
+        var object = source().read(head.manifestKey().orElseThrow()).objectAt(offset, source());
+        var reader = ObjectReader.open(folder.store(), object.orElseThrow());
+        for (var block : reader.footer().blocks()) {
+            if (block.end().isAfter(offset)) {
+                return batchAt(reader.read(block), offset.value());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<ByteBuffer> batchAt(ByteBuffer bytes, long offset) throws MalformedBatchException {
+        while (bytes.hasRemaining()) {
+            var batch = RecordBatch.parse(bytes);
+            if (batch.nextOffset() > offset) {
+                return Optional.of(batch.slice());
+            }
+            bytes.position(bytes.position() + batch.sizeBytes());
+        }
+        return Optional.empty();
+    }
+
+    private Manifest.Source source() {
+        return Manifest.Source.of(folder.store());
+    }
+}

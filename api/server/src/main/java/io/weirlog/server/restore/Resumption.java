@@ -1,0 +1,129 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.FeatureGate;
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.store.ClusterMarker;
+import io.weirlog.server.store.OwnerNotes;
+import io.weirlog.v1.ResumeArchiveRequest;
+import io.weirlog.v1.ResumeArchiveResponse;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Gatherers;
+
+/// Moves a cluster out of a folder that a successor or another history has taken. It deletes nothing: the old folder
+/// becomes another cluster's backup, whose objects this one reads. The move is the last step, so a repetition finishes
+/// an interrupted run.
+final class Resumption {
+    private static final int LISTED_MAX = 1_000;
+
+    private final BackupContext context;
+    private final FolderOwnership ownership;
+    private final ClusterCalls calls;
+
+    Resumption(BackupContext context, ClusterCalls calls) {
+        this.context = context;
+        this.ownership = context.ownership();
+        this.calls = calls;
+    }
+
+    ResumeArchiveResponse run(ResumeArchiveRequest request) throws IOException {
+        var image = context.newestImage();
+        FeatureGate.refusal(image.featureLevel(), Feature.ARCHIVE_OWNERS).ifPresent(ClusterCalls::requireAccepted);
+        var old = new BackupFolder(ownership.unguardedStore(), context.own().name());
+        ownership.refresh();
+        boolean isTaken = ownership.conflict().isPresent();
+        var newest = old.newest(old.checkpoints(), _ -> {});
+        var other = isTaken && newest.isPresent() ? newest.get().image() : MetadataImage.EMPTY;
+        var search = new NewerHeads(old, calls, image, other);
+        // A history that was lost before its next note or checkpoint leaves only its uploads.
+        var heads = search.find(isTaken ? Long.MAX_VALUE : image.history().skipped());
+        var taken = request.getTakeNewerHeads() ? search.continuingLogs(heads) : List.<NewerHeads.Found>of();
+        var response =
+                ResumeArchiveResponse.newBuilder().setFormerFolder(old.name()).setNeeded(isTaken || !taken.isEmpty());
+        if (response.getNeeded() && !request.getValidateOnly()) {
+            long seenIndex =
+                    heads.stream().mapToLong(NewerHeads.Found::keyVersion).reduce(other.index(), Math::max);
+            var folder = prepareFolder(old, image, Math.max(seenIndex, image.index()) + 1);
+            if (!taken.isEmpty()) {
+                openRecovery(seenIndex);
+                // Later appends have a new leader epoch, so they cannot pass for the other history's records.
+                taken = search.continuingLogs(taken);
+                taken.stream()
+                        .map(NewerHeads.Found::change)
+                        .gather(Gatherers.windowFixed(MetadataLimits.HEADS_PER_COMMAND_MAX))
+                        .forEach(changes -> propose(new ArchiveRequest.TakeHeads(changes)));
+            }
+            propose(new ArchiveRequest.Move(old.name(), folder));
+            response.setFolder(folder);
+        }
+        var chosen = Set.copyOf(taken);
+        heads.stream()
+                .sorted(Comparator.comparing(chosen::contains))
+                .limit(LISTED_MAX)
+                .forEach(head -> response.addHeads(head.describe(chosen.contains(head))));
+        other.topics().stream()
+                .filter(topic -> BackupTopics.sizeBytes(topic) > 0 && !isCovered(topic, image))
+                .map(TopicImage::name)
+                .limit(LISTED_MAX)
+                .forEach(response::addOtherTopics);
+        return response.setHeadCount(heads.size()).setTakenCount(taken.size()).build();
+    }
+
+    /// Whether this cluster has the topic's archived records, or has searched for all its newer heads.
+    private static boolean isCovered(TopicImage theirs, MetadataImage image) {
+        return image.topic(theirs.id())
+                .filter(own -> own.archive().heads().equals(theirs.archive().heads())
+                        || (NewerHeads.isSearched(own)
+                                && own.partitions().size()
+                                        >= theirs.partitions().size()))
+                .isPresent();
+    }
+
+    /// Writes the new folder's marker, and protects all objects that this cluster reads elsewhere.
+    private String prepareFolder(BackupFolder old, MetadataImage image, long versionsEnd) throws IOException {
+        var store = old.store();
+        var notes = OwnerNotes.read(store, old.name());
+        if (notes.successors().isEmpty() && !ClusterMarker.exists(store, old.name())) {
+            throw RestoreProblems.refused(
+                    "the store lacks the marker of " + old.name() + ": check archive.url and the mount");
+        }
+        var folder = ClusterMarker.newFolder(old.clusterId());
+        ClusterMarker.put(store, folder, old.clusterId());
+        old.marks().put(folder, versionsEnd);
+        for (var backup : BackupFolder.all(store)) {
+            if (backup.users().contains(old.name())
+                    || image.state().archives().adopted().contains(backup.name())) {
+                backup.markUsedBy(folder);
+            }
+        }
+        for (var note : notes.writers()) {
+            // The `archive.keep.ms` of a stopped broker still counts.
+            OwnerNotes.Writer.of(folder, note.broker(), note.keepMillis(), Optional.empty())
+                    .put(store);
+        }
+        return folder;
+    }
+
+    /// The newer records have producer ids and epochs that these metadata would give out again, and a retention that
+    /// they may not know. No history contains the position, because era ids are random.
+    private void openRecovery(long seenIndex) {
+        calls.propose(new MetadataCommand.AlterHistory(
+                ClusterCalls.requestId(),
+                new HistoryRequest.Open(
+                        Optional.of(new HistoryPosition(0, 0, seenIndex)), System.currentTimeMillis())));
+    }
+
+    private void propose(ArchiveRequest request) {
+        calls.propose(new MetadataCommand.AlterArchive(ClusterCalls.requestId(), request));
+    }
+}

@@ -1,0 +1,107 @@
+package io.weirlog.server.store;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.log.store.ObjectStore;
+import io.weirlog.metadata.image.HistoryPosition;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/// The notes that say who owns a cluster's folder (ADR 41). All facts are in the keys, so one listing reads them:
+///
+/// ```
+/// <folder>/owners/broker-<id>-<archive.keep.ms>-<history position, or "none">-<random>
+/// <folder>/owners/successor-<its metadata index>-<random>-<its folder>
+/// ```
+public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
+    public static final OwnerNotes NONE = new OwnerNotes(List.of(), List.of());
+
+    private static final Pattern WRITER = Pattern.compile(".*/broker-(\\d{1,10})-(\\d{1,18})-([^-]+)-[0-9a-f]{8}");
+    private static final Pattern SUCCESSOR = Pattern.compile(".*/successor-(\\d{1,18})-[0-9a-f]{8}-(.+)");
+    private static final long KEEP_MILLIS_MAX = 999_999_999_999_999_999L;
+
+    /// A broker that writes to the folder.
+    ///
+    /// @param position empty below feature level 4
+    public record Writer(String key, BrokerId broker, long keepMillis, Optional<HistoryPosition> position) {
+        public static Writer of(String folder, BrokerId broker, long keepMillis, Optional<HistoryPosition> position) {
+            long millis = Math.min(keepMillis, KEEP_MILLIS_MAX);
+            var name = "broker-" + broker.value() + "-" + millis + "-"
+                    + position.map(HistoryPosition::text).orElse("none");
+            return new Writer(in(folder) + name + "-" + random(), broker, millis, position);
+        }
+
+        /// Whether both notes have the same broker, `archive.keep.ms` and era.
+        public boolean isEquivalentTo(Writer other) {
+            return broker.equals(other.broker)
+                    && keepMillis == other.keepMillis
+                    && position.map(HistoryPosition::era).equals(other.position.map(HistoryPosition::era));
+        }
+
+        public void put(ObjectStore store) throws IOException {
+            store.put(key, text("Broker " + broker + " writes to this folder."));
+        }
+    }
+
+    /// A cluster that has adopted the folder, at this index of its own metadata.
+    public record Successor(String key, String name, long index) {}
+
+    public static OwnerNotes read(ObjectStore store, String folder) throws IOException {
+        var writers = new ArrayList<Writer>();
+        var successors = new ArrayList<Successor>();
+        store.forEachPage(in(folder), page -> {
+            for (var object : page.objects()) {
+                var writer = WRITER.matcher(object.key());
+                var successor = SUCCESSOR.matcher(object.key());
+                if (writer.matches() && Long.parseLong(writer.group(1)) <= Integer.MAX_VALUE) {
+                    writers.add(new Writer(
+                            object.key(),
+                            new BrokerId(Integer.parseInt(writer.group(1))),
+                            Long.parseLong(writer.group(2)),
+                            HistoryPosition.parse(writer.group(3))));
+                } else if (successor.matches()) {
+                    successors.add(new Successor(object.key(), successor.group(2), Long.parseLong(successor.group(1))));
+                }
+            }
+        });
+        return new OwnerNotes(List.copyOf(writers), List.copyOf(successors));
+    }
+
+    /// Names a folder's only successor, and deletes its marker. Version 0.3.0 knows no notes, but neither uploads nor
+    /// deletes without the marker.
+    public static void handOver(ObjectStore store, String folder, String successor, long index) throws IOException {
+        var former = read(store, folder).successors;
+        store.put(
+                in(folder) + "successor-" + index + "-" + random() + "-" + successor,
+                text("The cluster " + successor + " has adopted this folder. Do not put its marker back."));
+        store.delete(ClusterMarker.key(folder));
+        for (var note : former) {
+            store.delete(note.key());
+        }
+    }
+
+    public Optional<String> successor() {
+        return successors.stream().map(Successor::name).findFirst();
+    }
+
+    public long keepMillisMax() {
+        return writers.stream().mapToLong(Writer::keepMillis).max().orElse(0);
+    }
+
+    static ObjectStore.Body text(String line) {
+        return ObjectStore.Body.of((line + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String in(String folder) {
+        return folder + "/owners/";
+    }
+
+    private static String random() {
+        return HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits(), 8);
+    }
+}

@@ -1,0 +1,280 @@
+package io.weirlog.server.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.log.store.ObjectStore;
+import io.weirlog.log.store.StoreException;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.server.store.ClusterMarker;
+import io.weirlog.server.store.GuardedStore;
+import io.weirlog.server.store.OwnerNotes;
+import io.weirlog.server.store.UseMarks;
+import io.weirlog.storage.v1.CheckpointRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+class FolderOwnershipTest {
+    private static final ObjectStore.Body BODY = ObjectStore.Body.of(new byte[1]);
+
+    private final FaultyStore store = new FaultyStore();
+    private MetadataState state = MetadataState.EMPTY;
+    private Supplier<CompletableFuture<Void>> caughtUp = () -> CompletableFuture.completedFuture(null);
+
+    private record Broker(FolderOwnership ownership, ObjectStore store) {}
+
+    private void begin(int level) throws IOException {
+        state = state.evolve(new MetadataEvent.FeatureLevelFinalized(level));
+        elect();
+        for (int id = 1; id <= 2; id++) {
+            apply(new MetadataCommand.RegisterBroker(
+                    ClusterCalls.requestId(),
+                    new BrokerId(id),
+                    UUID.randomUUID(),
+                    Optional.empty(),
+                    Map.of("client", new Endpoint("host", id)),
+                    false,
+                    Optional.empty(),
+                    List.of(),
+                    FeatureRange.SUPPORTED,
+                    Optional.empty(),
+                    Map.of(),
+                    OptionalLong.of(state.index())));
+        }
+        apply(new ArchiveRequest.Claim("own"));
+        ClusterMarker.put(store, "own", "own");
+    }
+
+    @Test
+    void anOlderCopyStaysStoppedWhenItsIndexHasCaughtUpUntilItMoves() throws IOException {
+        begin(4);
+        var copy = state;
+        elect();
+        broker(1, 1).store().put("own/a", BODY);
+        state = copy;
+        for (int i = 0; i < 3; i++) {
+            elect();
+            assertStopped("another history", broker(1, 1));
+        }
+        var broker = broker(2, 1);
+        assertStopped("archive resume", broker);
+        ClusterMarker.put(store, "new", "own");
+        apply(new ArchiveRequest.Move("own", "new"));
+        broker.store().put("new/a", BODY);
+        assertTrue(apply(new ArchiveRequest.Move("own", "other")) instanceof MetadataReply.Rejected);
+    }
+
+    @Test
+    void aCheckpointRevealsALaterStateOfTheSameEra() throws IOException {
+        begin(4);
+        broker(1, 1).ownership().check();
+        var snapshot = state;
+        apply(new ArchiveRequest.Forget(0));
+        checkpoint("own");
+        state = snapshot;
+        elect();
+        elect();
+        assertStopped("another history", broker(1, 1));
+    }
+
+    @Test
+    void atLevelThreeTheHeadsRevealAnotherHistory() throws IOException {
+        begin(3);
+        var id = new TopicPartition(new TopicId(UUID.randomUUID()), 0);
+        apply(new MetadataCommand.CreateTopic(
+                ClusterCalls.requestId(), new NewTopic("t", id.topicId(), 1, 1, RestoreScene.TIERED)));
+        commit(id, 100);
+        var copy = state;
+        checkpoint("own");
+        commit(id, 1000);
+        broker(1, 1).ownership().check();
+        checkpoint("own");
+        state = copy;
+        for (int i = 0; i < 3; i++) {
+            assertStopped("another history", broker(1, 1));
+            assertTrue(apply(new ArchiveRequest.Move("own", "new")) instanceof MetadataReply.Rejected);
+        }
+    }
+
+    @Test
+    void aLaggingBrokerWaitsForTheControllers() throws IOException {
+        begin(4);
+        var lagging = state;
+        elect();
+        var newest = state;
+        broker(1, 1).ownership().check();
+        state = lagging;
+        var broker = broker(2, 1);
+        caughtUp = () -> CompletableFuture.failedFuture(new IOException("no quorum"));
+        assertStopped("the controllers did not answer", broker);
+        caughtUp = () -> {
+            state = newest;
+            return CompletableFuture.completedFuture(null);
+        };
+        broker.ownership().check();
+        elect();
+        broker.store().put("own/a", BODY);
+        assertEquals(2, OwnerNotes.read(store, "own").writers().size(), "each broker keeps one note");
+    }
+
+    @Test
+    void aSuccessorStopsTheClusterEvenIfItsMarkerIsPutBack() throws IOException {
+        begin(4);
+        OwnerNotes.handOver(store, "own", "next", 1);
+        assertFalse(store.objects().containsKey("own/cluster"), "version 0.3.0 stops without this key");
+        assertEquals(
+                List.of("own/"), broker(1, 1).store().list("", Optional.empty()).folders());
+        ClusterMarker.put(store, "own", "own");
+        assertStopped("next has adopted", broker(1, 1));
+    }
+
+    @Test
+    void eachUnusableStoreIsNamedAndLeftAlone() throws IOException {
+        begin(4);
+        store.inject((call, _) -> call == FaultyStore.Call.PUT ? FaultyStore.Fault.REFUSED : FaultyStore.Fault.NONE);
+        assertStopped("denies access", broker(1, 1));
+        store.calm();
+        store.objects().clear();
+        assertStopped("is empty", broker(1, 1));
+        store.put("other/cluster", BODY);
+        assertStopped("nothing of this cluster", broker(1, 1));
+        checkpoint("own");
+        assertStopped("incomplete copy", broker(1, 1));
+    }
+
+    @Test
+    void theLongestKeepCountsUntilItsBrokerLowersIt() throws IOException {
+        begin(3);
+        var second = broker(2, 1).ownership();
+        for (int days : new int[] {30, 1}) {
+            broker(1, days).ownership().check();
+            second.check();
+            assertEquals(Duration.ofDays(days).toMillis(), second.keepMillis());
+            assertEquals(days > 1, second.status().hasLongerKeep());
+        }
+    }
+
+    @Test
+    void anAdoptedBackupLosesItsCheckpointsOnlyOnceTheFloorHasPassedItsAdoption() throws IOException {
+        begin(4);
+        checkpoint("old");
+        apply(new ArchiveRequest.Adopt("old"));
+        OwnerNotes.handOver(store, "old", "own", state.index() + 1);
+        assertEquals(Set.of("old"), AdoptedBackups.expire(store, image()));
+        assertEquals(1, new BackupFolder(store, "old").checkpoints().size());
+        elect();
+        assertEquals(Set.of("old"), AdoptedBackups.expire(store, image()));
+        assertEquals(Set.of(), AdoptedBackups.expire(store, image()));
+        OwnerNotes.handOver(store, "old", "third", 1);
+        assertEquals(Set.of("old"), AdoptedBackups.expire(store, image()));
+    }
+
+    @Test
+    void anAdoptionOfAnOlderVersionIsCompletedUnlessItsClusterRunsAgain() throws IOException {
+        begin(3);
+        for (var name : List.of("gone", "revived")) {
+            ClusterMarker.put(store, name, name);
+            apply(new ArchiveRequest.Adopt(name));
+        }
+        checkpoint("revived");
+        AdoptedBackups.expire(store, image());
+        assertEquals(Set.of("revived"), AdoptedBackups.expire(store, image()));
+        assertFalse(ClusterMarker.exists(store, "gone"));
+    }
+
+    @Test
+    void aMarkOfAnOlderVersionProtectsEverything() throws IOException {
+        var marks = new UseMarks(store, "own");
+        marks.put("first", 7);
+        store.put("own/restored-by/older", BODY);
+        assertEquals(Long.MAX_VALUE, marks.versionsEnd(List.of()));
+        assertEquals(7, marks.versionsEnd(List.of("older")));
+    }
+
+    private void assertStopped(String cause, Broker broker) {
+        var keys = Set.copyOf(store.objects().keySet());
+        assertThrows(StoreException.class, () -> broker.store().put("own/b", BODY));
+        assertThrows(StoreException.class, () -> broker.store().delete("own/a"));
+        var message = broker.ownership().failure().orElseThrow().message();
+        assertTrue(message.contains(cause), message);
+        assertFalse(broker.ownership().isOwner());
+        assertEquals(keys, store.objects().keySet());
+    }
+
+    private Broker broker(int id, int keepDays) {
+        var clock = InstantSource.system();
+        var marker = new ClusterMarker(
+                store, "own", this::image, command -> CompletableFuture.completedFuture(apply(command)), clock);
+        var ownership = new FolderOwnership(
+                new FolderOwnership.Ports(store, marker, this::image, () -> caughtUp.get(), clock),
+                new BrokerId(id),
+                Duration.ofDays(keepDays),
+                Duration.ofMinutes(1));
+        return new Broker(ownership, new GuardedStore(store, marker, ownership::require, false));
+    }
+
+    private void commit(TopicPartition id, long end) {
+        var head = new ArchiveHead(
+                Offset.ZERO,
+                new Offset(end),
+                Optional.empty(),
+                image().archiveHead(id).map(ArchiveHead::version).orElse(ArchiveHead.NO_VERSION),
+                Optional.of(new ArchiveHead.Contents("own/" + end, 1, 1, new Offset(end), 1, 1)));
+        apply(new ArchiveRequest.Commit(List.of(new ArchiveRequest.HeadChange(
+                id, image().partition(id).orElseThrow().leaderEpoch(), head))));
+    }
+
+    private void checkpoint(String folder) throws IOException {
+        var key = CheckpointKey.of(folder, state.index(), 0, 0);
+        var body = CheckpointRecord.newBuilder().setMetadata(ByteString.copyFrom(SnapshotCodec.encode(state)));
+        store.put(key.text(), ObjectStore.Body.of(new Checkpoint(key, body.build(), List.of()).encode()));
+    }
+
+    private void elect() {
+        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.BeginEra()));
+    }
+
+    private MetadataImage image() {
+        return MetadataImage.of(state);
+    }
+
+    private MetadataReply apply(ArchiveRequest request) {
+        return apply(new MetadataCommand.AlterArchive(ClusterCalls.requestId(), request));
+    }
+
+    private MetadataReply apply(MetadataCommand command) {
+        var result = MetadataMachine.apply(state, state.index() + 1, command);
+        state = result.state();
+        return result.reply();
+    }
+}
