@@ -20,7 +20,11 @@ import java.util.OptionalLong;
 ///
 /// A partition's only replica stays in the set, because no other could take over.
 final class IsrSelfRemoval {
-    private static final long RETRY_MILLIS = 5_000;
+    /// A request that did not reach the controller counts as refused. Writers, or the broker's start, wait meanwhile.
+    private static final long RETRY_MILLIS = 500;
+
+    /// Each refused request is an entry in the metadata log, and a refusal may last until an operator acts.
+    private static final long SLOW_RETRY_MILLIS = 5_000;
 
     private final BrokerId self;
     private long asked;
@@ -37,7 +41,7 @@ final class IsrSelfRemoval {
     Optional<IsrProposal> ask(PartitionAssignment assignment, long nowMillis) {
         var metadata = assignment.metadata();
         var epoch = metadata.partitionEpoch();
-        if (waiting || !hasOthers(assignment) || hasLeft(assignment) || hasJustAsked(epoch, nowMillis)) {
+        if (waiting || !hasOthers(assignment) || hasLeft(assignment) || hasJustAsked(assignment, nowMillis)) {
             return Optional.empty();
         }
         var others = new ArrayList<Member>();
@@ -67,8 +71,16 @@ final class IsrSelfRemoval {
         return leftInEpoch.isPresent() && (!knownYet || isThrough(assignment));
     }
 
-    private boolean hasJustAsked(long epoch, long nowMillis) {
-        return askedInEpoch.equals(OptionalLong.of(epoch)) && nowMillis - askedMillis < RETRY_MILLIS;
+    private boolean hasJustAsked(PartitionAssignment assignment, long nowMillis) {
+        return askedInEpoch.equals(OptionalLong.of(assignment.metadata().partitionEpoch()))
+                && nowMillis - askedMillis < (mayHaveToStay(assignment) ? SLOW_RETRY_MILLIS : RETRY_MILLIS);
+    }
+
+    /// The controller keeps the last complete replica, and one whose leaving would cause an unclean election.
+    private boolean mayHaveToStay(PartitionAssignment assignment) {
+        var risksUncleanElection = assignment.elections().unclean()
+                && assignment.metadata().inSync().stream().allMatch(self::equals);
+        return assignment.isComplete(self) && (!assignment.hasCompleteBesides(self) || risksUncleanElection);
     }
 
     void answered(Result outcome) {

@@ -48,6 +48,26 @@ class IsrSelfRemovalTest {
                 LogConfig.defaults());
     }
 
+    private static PartitionAssignment withEligible(PartitionAssignment base, int eligible, boolean unclean) {
+        return new PartitionAssignment(
+                base.id(),
+                base.topic(),
+                base.leader(),
+                base.metadata(),
+                Set.of(),
+                new PartitionAssignment.Elections(Set.of(new BrokerId(eligible)), unclean, Optional.empty()),
+                base.logConfig());
+    }
+
+    private static void assertAsksEvery(long millis, PartitionAssignment assignment) {
+        var removal = new IsrSelfRemoval(SELF);
+        for (var now = 0L; now < 10 * millis; now += millis) {
+            assertTrue(removal.ask(assignment, now).isPresent(), "at " + now);
+            removal.answered(new Result.Refused(false));
+            assertTrue(removal.ask(assignment, now + millis - 1).isEmpty(), "after " + now);
+        }
+    }
+
     private static List<BrokerId> ids(IsrProposal proposal) {
         return proposal.inSync().stream().map(IsrProposal.Member::id).toList();
     }
@@ -82,13 +102,27 @@ class IsrSelfRemovalTest {
     void asksAgainAfterAWhileOrWhenTheMetadataChange() {
         assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
         selfRemoval.answered(new Result.Unknown());
-        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 4_999).isEmpty());
+        assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 499).isEmpty());
         assertEquals(
-                5,
-                selfRemoval.ask(assignment(2, 5, 1, 2, 3), 5_000).orElseThrow().partitionEpoch());
+                5, selfRemoval.ask(assignment(2, 5, 1, 2, 3), 500).orElseThrow().partitionEpoch());
         selfRemoval.answered(new Result.Refused(true));
         assertEquals(
-                6, selfRemoval.ask(assignment(2, 6, 1, 2), 5_001).orElseThrow().partitionEpoch());
+                6, selfRemoval.ask(assignment(2, 6, 1, 2), 501).orElseThrow().partitionEpoch());
+    }
+
+    @Test
+    void repeatsALostRequestSoonHoweverLongTheControllerIsAway() {
+        assertAsksEvery(500, assignment(1, 5, 1, 2));
+        assertAsksEvery(500, assignment(2, 5, 2));
+        assertAsksEvery(500, withEligible(assignment(2, 5, 2), 1, false));
+        assertAsksEvery(500, withEligible(assignment(2, 5, 2), 1, true));
+        assertAsksEvery(500, withEligible(assignment(1, 5, 1), 2, false));
+    }
+
+    @Test
+    void asksRarelyWhereTheControllerMayKeepRefusing() {
+        assertAsksEvery(5_000, assignment(1, 5, 1));
+        assertAsksEvery(5_000, withEligible(assignment(1, 5, 1), 2, true));
     }
 
     @Test
@@ -104,15 +138,7 @@ class IsrSelfRemovalTest {
     void leavesAgainIfItHasBecomeEligibleSince() {
         assertTrue(selfRemoval.ask(assignment(2, 5, 1, 2, 3), 0).isPresent());
         selfRemoval.answered(new Result.Altered(new LeaderEpoch(4), 6));
-        var outside = assignment(2, 8, 2);
-        var eligible = new PartitionAssignment(
-                outside.id(),
-                outside.topic(),
-                outside.leader(),
-                outside.metadata(),
-                Set.of(),
-                new PartitionAssignment.Elections(Set.of(SELF), false, Optional.empty()),
-                outside.logConfig());
+        var eligible = withEligible(assignment(2, 8, 2), 1, false);
         assertFalse(selfRemoval.isThrough(eligible));
         assertTrue(selfRemoval.ask(eligible, 60_000).isPresent());
     }
