@@ -45,9 +45,7 @@ final class SimRest {
     /// replica. Brokers repair all else.
     private boolean needsOperator(SimNode node) {
         return (cluster.plan.has(Fault.FAILING_DISK) && failures(node).findAny().isPresent())
-                || (mayLoseDirectories() && hasOfflineDirectory(node))
-                || failures(node)
-                        .anyMatch(why -> why.contains("journal cannot be replayed") && why.contains("No space"))
+                || hasDirectoryToRestart(node)
                 || cluster.losses.needsRemedy(node)
                 || cluster.damage.needsRemedy(node);
     }
@@ -57,10 +55,13 @@ final class SimRest {
         return plan.has(Fault.FAILING_DISK) || (plan.has(Fault.READ_ERRORS) && plan.rollsBack());
     }
 
-    private static boolean hasOfflineDirectory(SimNode node) {
+    /// The directory may have no replica that reports its failure, but only a log that a recovery has discarded.
+    private boolean hasDirectoryToRestart(SimNode node) {
         return node.life().filter(SimLife::isOpen).stream()
                 .flatMap(life -> life.partitions().disks().dataDirectories().values().stream())
-                .anyMatch(Optional::isPresent);
+                .flatMap(Optional::stream)
+                .anyMatch(why -> mayLoseDirectories()
+                        || (why.contains("journal cannot be replayed") && why.contains("No space")));
     }
 
     private Stream<String> failures(SimNode node) {
@@ -132,6 +133,9 @@ final class SimRest {
                 .findFirst();
         if (out.isPresent()) {
             return Optional.of(out.get() + " is not in service");
+        }
+        if (cluster.nodes().stream().anyMatch(this::hasDirectoryToRestart)) {
+            return Optional.of("an offline data directory waits for its operator");
         }
         var failed = cluster.nodes().stream().flatMap(this::failures).findFirst();
         if (failed.isPresent()) {
