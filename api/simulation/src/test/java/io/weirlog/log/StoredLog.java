@@ -175,7 +175,8 @@ public record StoredLog(FaultyStorage disk, Path directory) {
             return sizeBytes == 0 ? Optional.empty() : Optional.of(shorten(last, sizeBytes, random));
         }
         var file = file(firstScanned(), LogFileNames.LOG);
-        var syncedBytes = bytesBefore(file, firstScanned(), afterReplay().syncedOffset());
+        var syncedBytes =
+                prefix(file, firstScanned(), afterReplay().syncedOffset()).bytes();
         if (syncedBytes == 0) {
             return Optional.empty();
         }
@@ -197,7 +198,7 @@ public record StoredLog(FaultyStorage disk, Path directory) {
         }
         long base = earlier.getLast();
         var file = file(base, LogFileNames.LOG);
-        var done = shorten(file, bytesBefore(file, base, end), random);
+        var done = shorten(file, prefix(file, base, end).bytes(), random);
         for (var later : bases.subList(earlier.size(), bases.size())) {
             for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {
                 disk.delete(file(later, suffix));
@@ -236,11 +237,21 @@ public record StoredLog(FaultyStorage disk, Path directory) {
                 .orElse(bases.isEmpty() ? 0 : bases.getFirst());
     }
 
-    /// How many bytes of a segment hold the batches before an offset, or before a torn end.
-    private int bytesBefore(Path file, long baseOffset, long offset) throws IOException {
+    /// The offset after the whole batches of the last segment.
+    public long end() throws IOException {
+        long base = bases(LogFileNames.LOG).stream().max(Long::compare).orElse(0L);
+        var file = file(base, LogFileNames.LOG);
+        return disk.exists(file) ? prefix(file, base, Long.MAX_VALUE).end() : base;
+    }
+
+    private record Prefix(int bytes, long end) {}
+
+    /// The batches of a segment before an offset, or before a torn end.
+    private Prefix prefix(Path file, long baseOffset, long offset) throws IOException {
         var bytes = ByteBuffer.wrap(disk.content(file));
         var position = 0;
-        for (var next = baseOffset; next < offset && bytes.limit() - position >= BatchFormat.HEADER_BYTES; ) {
+        var next = baseOffset;
+        while (next < offset && bytes.limit() - position >= BatchFormat.HEADER_BYTES) {
             var batch = RecordBatch.at(bytes, position);
             if (batch.sizeBytes() < BatchFormat.HEADER_BYTES || batch.sizeBytes() > bytes.limit() - position) {
                 break;
@@ -248,7 +259,7 @@ public record StoredLog(FaultyStorage disk, Path directory) {
             next = batch.nextOffset();
             position += batch.sizeBytes();
         }
-        return position;
+        return new Prefix(position, next);
     }
 
     private Optional<String> damageAny(String suffix, Random random) throws IOException {

@@ -216,13 +216,24 @@ final class SimLosses implements Activity {
                     : new StoredLog(disk, directory).shortenBefore(saved.get().value(), random);
         } else if (replica.end().isBefore(saved.get())) {
             replace(disk, replica, copy.disk());
-            // The journal may extend the older log up to its saved watermark. Then only the controller notices.
-            cluster.comparisons.expectShort(
-                    new SimReplica(cluster, copy.node(), replica.id(), String.valueOf(directory.getFileName())));
             done = Optional.of(directory + " is back at offset " + replica.end());
+        }
+        if (done.isPresent() && disk.exists(directory) && isHidden(directory, before, disk, saved.get())) {
+            world.count("loss above the saved watermark taken back");
+            replace(disk, replica, before);
+            return Optional.empty();
         }
         done.ifPresent(_ -> harmed.add(new Harmed(copy.node(), replica, before)));
         return done;
+    }
+
+    /// Whether the journal restores all records that a start knows of, but not all that were lost. Only the controller
+    /// can notice such a loss, and only if another replica returns in time: see [SimComparisons].
+    private static boolean isHidden(Path directory, FaultyStorage before, FaultyStorage after, Offset saved)
+            throws IOException {
+        var log = new StoredLog(after, directory).afterReplay();
+        return log.end() >= Math.max(saved.value(), log.recordedSyncedEnd())
+                && log.end() < new StoredLog(before, directory).afterReplay().end();
     }
 
     private static void remove(FaultyStorage disk, Replica replica) throws IOException {
