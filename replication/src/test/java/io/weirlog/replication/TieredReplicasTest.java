@@ -19,6 +19,7 @@ import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.PartitionView;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Tag;
@@ -333,7 +335,7 @@ class TieredReplicasTest extends ThreeBrokers {
         write(ALL_BYTES);
         controller().archive(0, 14, 0);
         ALL.forEach(this::stop);
-        var store = storeWithBatchAt(12);
+        var store = storeWithSegment(ONE, 12, 14);
         Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
         damageFirstBatch(ONE, 12);
         start(ONE);
@@ -352,11 +354,43 @@ class TieredReplicasTest extends ThreeBrokers {
 
     @Test
     @Tag("long")
+    void aDamagedLogWithAnUncommittedTailIsRepairedFromTheArchiveAndKeepsItsProducers() throws Exception {
+        write(OptionalLong.of(0));
+        stop(TWO);
+        stop(THREE);
+        assertInstanceOf(AppendResult.Appended.class, append(ONE, Acks.LEADER).get());
+        stop(ONE);
+        start(TWO);
+        leadAlone(TWO, 1);
+        var store = storeWithSegment(TWO, 12, END + 2);
+        controller().archive(0, END + 2, 1);
+        awaitLogs(List.of(TWO), END + 2, END + 2);
+        Files.write(file(ONE, 12), new byte[100]);
+        start(ONE);
+        var threads = Executors.newSingleThreadScheduledExecutor();
+        try (var cache = cacheOf(store, threads)) {
+            broker(ONE).readArchiveThrough(cache);
+
+            controller().publish();
+
+            awaitLogs(List.of(ONE), END + 2, END + 2);
+            assertEquals(1, broker(ONE).replicationStats().repairedSegments());
+            await(() -> controller().current().metadata().inSync().contains(ONE));
+            controller().restartWith(List.of(ONE, TWO));
+            leading(ONE);
+            assertInstanceOf(AppendResult.Repeated.class, append(ONE, 0).get());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aReplicaWithoutRoomForARepairDeletesTheArchivedSegment() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 6, 0);
         var threads = Executors.newSingleThreadScheduledExecutor();
-        try (var cache = cacheOf(storeWithBatchAt(0), threads)) {
+        try (var cache = cacheOf(storeWithSegment(ONE, 0, 2), threads)) {
             broker(ONE).readArchiveThrough(cache);
             for (var broker : ALL) {
                 damageFirstBatch(broker, 0);
@@ -387,17 +421,23 @@ class TieredReplicasTest extends ThreeBrokers {
                 new ArchiveCache.Scheduling(threads, threads, () -> 0));
     }
 
-    private FaultyStore storeWithBatchAt(long baseOffset) throws Exception {
+    private FaultyStore storeWithSegment(BrokerId broker, long baseOffset, long endOffset) throws Exception {
         var store = new FaultyStore();
-        var start = new Offset(baseOffset);
-        var batch = RecordBatch.at(ByteBuffer.wrap(Files.readAllBytes(file(ONE, baseOffset))), 0);
-        try (var writer = new ObjectWriter(start, 6_000)) {
-            writer.append(LogSlice.ofCopy(batch.slice(), start, start.plus(2)));
-            var object = writer.finish(start.plus(2), List.of()).describe("object");
+        var bytes = ByteBuffer.wrap(Files.readAllBytes(file(broker, baseOffset)));
+        var epochs = new TreeMap<Integer, Manifest.EpochStart>();
+        try (var writer = new ObjectWriter(new Offset(baseOffset), 6_000)) {
+            var position = 0;
+            for (var start = new Offset(baseOffset); start.value() < endOffset; start = start.plus(2)) {
+                var batch = RecordBatch.at(bytes, position);
+                position += batch.sizeBytes();
+                writer.append(LogSlice.ofCopy(batch.slice(), start, start.plus(2)));
+                epochs.putIfAbsent(
+                        batch.leaderEpoch(), new Manifest.EpochStart(new LeaderEpoch(batch.leaderEpoch()), start));
+            }
+            var object = writer.finish(new Offset(endOffset), List.of()).describe("object");
             store.objects().put(object.key(), writer.open().readAllBytes());
-            var epochs = List.of(new Manifest.EpochStart(new LeaderEpoch(0), start));
-            store.objects()
-                    .put("manifest", ManifestCodec.encode(Manifest.EMPTY.plus(new Manifest.Entry(object, 0), epochs)));
+            var manifest = Manifest.EMPTY.plus(new Manifest.Entry(object, 0), List.copyOf(epochs.values()));
+            store.objects().put("manifest", ManifestCodec.encode(manifest));
         }
         return store;
     }

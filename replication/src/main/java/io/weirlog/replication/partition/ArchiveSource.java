@@ -3,7 +3,9 @@ package io.weirlog.replication.partition;
 import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.log.cache.ArchivedLog;
+import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -26,12 +28,25 @@ record ArchiveSource(ArchivedLog log, OffsetRange offsets) {
                                 new OffsetRange(head.start(), head.end()))));
     }
 
-    /// Fails as [ArchivedLog#read] does.
-    RepairAnswer.Batches read(OffsetRange wanted) throws IOException {
+    /// Answers like a replica, up to the end of the requested epoch: the damaged log may have an uncommitted tail
+    /// beyond it. Fails as [ArchivedLog#read] does.
+    RepairAnswer read(RepairRequest request) throws IOException {
+        var wanted = request.range();
         try (var slice = log.read(wanted.from(), ANSWER_BYTES, wanted.to()).slice()) {
             var bytes = ByteBuffer.allocate(slice.length());
             slice.copyTo(bytes);
-            return new RepairAnswer.Batches(bytes.flip(), slice.nextOffset(), Offset.ZERO);
+            bytes.flip();
+            for (var at = 0; at < bytes.limit(); ) {
+                var batch = RecordBatch.at(bytes, at);
+                if (batch.recordCount() > 0
+                        && batch.leaderEpoch() != request.epoch().value()) {
+                    return at == 0
+                            ? new RepairAnswer.Absent()
+                            : new RepairAnswer.Batches(bytes.slice(0, at), new Offset(batch.baseOffset()), Offset.ZERO);
+                }
+                at += batch.sizeBytes();
+            }
+            return new RepairAnswer.Batches(bytes, slice.nextOffset(), Offset.ZERO);
         }
     }
 }

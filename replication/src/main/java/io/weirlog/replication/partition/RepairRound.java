@@ -9,6 +9,7 @@ import io.weirlog.log.LogVerification;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.RepairAnswer;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.log.SegmentRepair;
 import io.weirlog.log.cache.ArchiveReadException;
 import io.weirlog.log.cache.NotCachedException;
@@ -58,6 +59,10 @@ final class RepairRound {
     private final List<OffsetRange> skipped = new ArrayList<>();
     private boolean lacksBatches;
     private boolean isContradicted;
+
+    /// The log is then cut at the first lost offset. Deleting its front instead would lose its producers (P2).
+    private boolean divergesFromArchive;
+
     private Optional<OffsetRange> blocked = Optional.empty();
     private int repaired;
     private long verifiedBytes;
@@ -169,7 +174,7 @@ final class RepairRound {
         if (wanted.isEmpty()) {
             onDisk(lacksBatches ? this::endSegment : this::beginRewrite);
         } else if (source.isEmpty()) {
-            fetchArchived(sources.giveUp(wanted.get().range()), wanted.get().range());
+            fetchArchived(sources.giveUp(wanted.get().range()), wanted.get());
         } else {
             var _ = services.transport()
                     .fetch(source.get(), assignment.id(), wanted.get())
@@ -180,7 +185,7 @@ final class RepairRound {
     /// Deleting archived batches instead would lose no record, but a recovery finds their producers in them (P2).
     ///
     /// @param lacking the front of `wanted` that no replica has
-    private void fetchArchived(OffsetRange lacking, OffsetRange wanted) throws IOException {
+    private void fetchArchived(OffsetRange lacking, RepairRequest wanted) throws IOException {
         var archive = ArchiveSource.of(assignment, services)
                 .filter(source -> source.offsets().overlaps(lacking));
         archive.ifPresent(_ -> unrepairedEnd = Optional.of(position));
@@ -189,8 +194,8 @@ final class RepairRound {
                 giveUp(lacking);
             } else if (!archive.get().offsets().contains(lacking.from())) {
                 giveUp(new OffsetRange(lacking.from(), archive.get().offsets().from()));
-            } else if (!accept(archive.get().read(wanted))) {
-                giveUp(lacking);
+            } else {
+                takeArchived(archive.get().read(wanted), lacking);
             }
         } catch (NotCachedException miss) {
             var _ = miss.download().watch(() -> onDisk(() -> fetchArchived(lacking, wanted)));
@@ -202,6 +207,18 @@ final class RepairRound {
             giveUp(lacking);
         }
         onDisk(this::fetch);
+    }
+
+    private void takeArchived(RepairAnswer answer, OffsetRange lacking) throws IOException {
+        if (answer instanceof RepairAnswer.Absent && options.mayLoseTail() && lost.isEmpty()) {
+            // The leader's log continues the archive (A5), so this is its answer too.
+            leaderAnswer = answer;
+            isContradicted = true;
+            divergesFromArchive = true;
+        }
+        if (!(answer instanceof RepairAnswer.Batches batches && accept(batches))) {
+            giveUp(lacking);
+        }
     }
 
     private void take(BrokerId source, RepairAnswer received) throws IOException {
@@ -323,7 +340,7 @@ final class RepairRound {
                         sources.unanswered(),
                         leaderRefusal,
                         blocked,
-                        deletedEnd,
+                        divergesFromArchive ? Optional.empty() : deletedEnd,
                         unrepairedEnd,
                         List.copyOf(suspects)));
     }
