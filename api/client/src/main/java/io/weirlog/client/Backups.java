@@ -1,11 +1,14 @@
 package io.weirlog.client;
 
 import io.grpc.Context;
+import io.grpc.Status;
 import io.weirlog.v1.AdoptBackupRequest;
 import io.weirlog.v1.AdoptBackupResponse;
+import io.weirlog.v1.BackupCheckpoint;
 import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FlushArchiveRequest;
 import io.weirlog.v1.FlushArchiveResponse;
 import io.weirlog.v1.ListBackupsRequest;
@@ -20,12 +23,15 @@ import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Restores topics and clusters from the archive. Every call blocks, and throws a [WeirlogException] if it fails.
 /// Thread-safe.
 public final class Backups {
+    private static final int SETTINGS_LEVEL = 4;
+
     private final UnaryCalls calls;
     private final Duration requestTimeout;
 
@@ -53,14 +59,33 @@ public final class Backups {
                 calls.connections().any(), BackupServiceGrpc.getFlushArchiveMethod(), request.build(), timeout);
     }
 
-    /// Returns what [#restore] would do. It reads one object for each partition, and changes nothing.
+    /// Returns the checkpoints of a backup, or of this cluster, oldest first.
+    public List<BackupCheckpoint> checkpoints(Optional<String> backup) {
+        var request = ListBackupsRequest.newBuilder().setCheckpointsOf(backup.orElse(""));
+        var response = calls.call(BackupServiceGrpc.getListBackupsMethod(), request.build(), requestTimeout);
+        if (response.getFeatureLevel() == 0) {
+            throw unsupported("listing checkpoints needs a broker of version 0.4.0 or later");
+        }
+        return response.getCheckpointsList();
+    }
+
+    /// Returns what [#restore] would do. It lists the objects of each partition, and changes nothing.
     public RestoreReport plan(RestoreOptions options, Duration timeout) {
-        return run(request(options).setValidateOnly(true).build(), timeout, progress -> {});
+        return plan(options, RestoreSettings.DEFAULT, timeout);
+    }
+
+    public RestoreReport plan(RestoreOptions options, RestoreSettings settings, Duration timeout) {
+        return run(request(options, settings).setValidateOnly(true).build(), timeout, progress -> {});
     }
 
     /// Restores as much as possible: check [RestoreReport#problems]. After a failure, the same call continues.
     public RestoreReport restore(RestoreOptions options, Duration timeout, Consumer<RestoreProgress> progress) {
-        return run(request(options).build(), timeout, progress);
+        return restore(options, RestoreSettings.DEFAULT, timeout, progress);
+    }
+
+    public RestoreReport restore(
+            RestoreOptions options, RestoreSettings settings, Duration timeout, Consumer<RestoreProgress> progress) {
+        return run(request(options, settings).build(), timeout, progress);
     }
 
     /// Returns the topics that [#adopt] would lose, and fails as that would.
@@ -105,8 +130,24 @@ public final class Backups {
         return calls.call(BackupServiceGrpc.getAdoptBackupMethod(), request.build(), requestTimeout);
     }
 
-    private static RestoreRequest.Builder request(RestoreOptions options) {
-        return RestoreRequest.newBuilder()
+    private static WeirlogException unsupported(String message) {
+        return WeirlogException.local(
+                Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_INVALID_REQUEST, message);
+    }
+
+    private RestoreRequest.Builder request(RestoreOptions options, RestoreSettings settings) {
+        // An older broker would ignore the settings, and restore something else.
+        if (!settings.equals(RestoreSettings.DEFAULT) && list().getFeatureLevel() < SETTINGS_LEVEL) {
+            throw unsupported("this restore needs feature level " + SETTINGS_LEVEL
+                    + ": raise the level with: weirlog cluster upgrade");
+        }
+        var request = RestoreRequest.newBuilder();
+        settings.time()
+                .ifPresent(time ->
+                        request.getAtBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()));
+        return request.putAllConfigs(settings.configs())
+                .setAcceptLoss(settings.acceptLoss())
+                .setSkipReading(settings.skipReading())
                 .setBackup(options.backup().orElse(""))
                 .setTopic(options.topic().orElse(""))
                 .setNewName(options.newName().orElse(""))

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// Says what [Backups#restore] brings back.
 ///
-/// @param backup a backup's name or its cluster's id; absent for a deleted topic of this cluster
+/// @param backup a backup's name or its cluster's id; absent for a topic of this cluster
 /// @param topic a name, or the id of a deleted topic; absent for the whole cluster
 /// @param newName of the topic, which then gets no offsets
 /// @param offsets whether the positions of groups and queues are restored
@@ -20,6 +20,11 @@ public record RestoreOptions(
 
     public static RestoreOptions deletedTopic(String topic) {
         return new RestoreOptions(Optional.empty(), Optional.of(topic), Optional.empty(), true);
+    }
+
+    /// Names a topic of this cluster, which [RestoreSettings#at] restores beside the original.
+    public static RestoreOptions copyOf(String topic, String newName) {
+        return deletedTopic(topic).as(newName);
     }
 
     public static RestoreOptions cluster(String backup) {

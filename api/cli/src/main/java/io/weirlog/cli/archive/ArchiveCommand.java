@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             ArchiveStatusCommand.class,
             ArchiveFlushCommand.class,
             ArchiveListCommand.class,
+            ArchiveCheckpointsCommand.class,
             ArchiveRestoreCommand.class,
             ArchiveAdoptCommand.class,
             ArchiveReleaseCommand.class,

@@ -3,14 +3,19 @@ package io.weirlog.cli.archive;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.LiveLine;
 import io.weirlog.client.Backups;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
+import io.weirlog.client.RestoreSettings;
 import io.weirlog.client.WeirlogException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -20,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Restore a deleted topic, or another cluster with its offsets, queues, users and rules.",
+            "Restore a deleted topic, a topic as it was earlier, or another cluster with its readers and users.",
             "Shows the plan, asks, and reports progress. Repeat the command to continue an interrupted restore."
         })
 final class ArchiveRestoreCommand extends ClientCommand {
@@ -40,6 +45,28 @@ final class ArchiveRestoreCommand extends ClientCommand {
 
     @Option(names = "--as", paramLabel = "NAME", description = "Restore the topic under this name, without offsets.")
     private Optional<String> newName = Optional.empty();
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "Use the last checkpoint up to this time, such as 2026-01-31T12:00:00Z or -2h.")
+    private Optional<Instant> at = Optional.empty();
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "Replace a config of each restored topic, such as retention.ms=-1; may be repeated.")
+    private Map<String, String> configs = new TreeMap<>();
+
+    @Option(
+            names = "--accept-loss",
+            description = "Give up the records of missing and damaged objects, and restore the rest.")
+    private boolean acceptLoss;
+
+    @Option(
+            names = "--skip-reading",
+            description = "Only check that the objects exist. That is faster, and misses damage inside them.")
+    private boolean skipReading;
 
     @Option(names = "--without-offsets", description = "Leave groups and queues out.")
     private boolean withoutOffsets;
@@ -62,8 +89,9 @@ final class ArchiveRestoreCommand extends ClientCommand {
                     newName.isPresent() ? "--as needs a TOPIC" : "name a deleted TOPIC, or a cluster with --from");
         }
         var options = new RestoreOptions(backup, topic, newName, !withoutOffsets);
+        var settings = new RestoreSettings(at, Converters.plainConfigs(configs), acceptLoss, skipReading);
         try (var client = bootstrap.client()) {
-            var plan = client.backups().plan(options, timeout);
+            var plan = client.backups().plan(options, settings, timeout);
             if (dryRun || !RestoreOutput.hasWork(plan)) {
                 return finish(plan, RestoreOutput.plan(plan) + (dryRun ? "" : "\n\nnothing was changed"));
             }
@@ -73,14 +101,15 @@ final class ArchiveRestoreCommand extends ClientCommand {
             }
             plan.problems().forEach(streams()::report);
             confirmation.require(streams(), "Restore?", "restored");
-            var result = restore(client.backups(), options);
+            var result = restore(client.backups(), options, settings);
             return finish(result, RestoreOutput.result(result, plan));
         }
     }
 
-    private RestoreReport restore(Backups backups, RestoreOptions options) throws CommandFailed {
+    private RestoreReport restore(Backups backups, RestoreOptions options, RestoreSettings settings)
+            throws CommandFailed {
         try (var line = new LiveLine(streams())) {
-            return backups.restore(options, timeout, progress -> {
+            return backups.restore(options, settings, timeout, progress -> {
                 long nowNanos = System.nanoTime();
                 line.tell(nowNanos, () -> RestoreOutput.line(progress));
                 if (!streams().terminal() && !output.json() && nowNanos - nextReportNanos >= 0) {

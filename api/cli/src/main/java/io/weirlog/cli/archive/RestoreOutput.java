@@ -7,6 +7,7 @@ import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.RestoreReport;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoreOverview;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.RestoreState;
@@ -62,6 +63,7 @@ final class RestoreOutput {
                 + (overview.getOtherEntries() == 0
                         ? ""
                         : "; roles, tokens, quotas and settings: " + overview.getOtherEntries())
+                + missing(plan)
                 + notes(plan.notes().stream());
     }
 
@@ -70,19 +72,20 @@ final class RestoreOutput {
                 + (progress.getBytesTotal() == 0
                         ? ""
                         : ", " + Quantities.number(progress.getBytesDone()) + " of "
-                                + Quantities.count(progress.getBytesTotal(), "byte") + " copied");
+                                + Quantities.count(progress.getBytesTotal(), "byte") + " read");
     }
 
     static String result(RestoreReport result, RestoreReport plan) {
         var table = new TextTable("TOPIC", "PARTITION", "START", "END", "LATEST RECORD");
         for (var topic : result.topics()) {
-            topic.getPartitionsList()
+            topic.getPartitionsList().stream()
+                    .filter(_ -> topic.getFailure().isEmpty())
                     .forEach(one -> table.row(
                             topic.getName(),
                             one.getPartition(),
                             one.getStartOffset(),
                             one.getEndOffset(),
-                            one.getDamage().isEmpty() ? latest(List.of(one)).orElse("-") : "unreadable"));
+                            latest(List.of(one)).orElse("-")));
         }
         long failed = count(result, RestoreState.RESTORE_STATE_FAILED);
         return table + "\n\nrestored " + Quantities.count(count(result, RestoreState.RESTORE_STATE_RESTORED), "topic")
@@ -90,6 +93,7 @@ final class RestoreOutput {
                 + (failed == 0
                         ? ""
                         : "\n" + Quantities.count(failed, "topic") + " failed: remove the cause and repeat the command")
+                + missing(result)
                 + notes(result.notes().stream().filter(note -> !plan.notes().contains(note)));
     }
 
@@ -121,7 +125,36 @@ final class RestoreOutput {
         json.addProperty("end_offset", partition.getEndOffset());
         json.addProperty("size_bytes", partition.getSizeBytes());
         json.addProperty("latest_time", latest(List.of(partition)).orElse(null));
+        json.add("missing", Json.array(partition.getMissingList(), range -> {
+            var one = Json.object("cause", cause(range));
+            one.addProperty("start_offset", range.getStartOffset());
+            one.addProperty("end_offset", range.getEndOffset());
+            return one;
+        }));
         return json;
+    }
+
+    private static String missing(RestoreReport report) {
+        var lines = new StringBuilder();
+        for (var topic : report.topics()) {
+            for (var partition : topic.getPartitionsList()) {
+                partition
+                        .getMissingList()
+                        .forEach(range -> lines.append("\nmissing: ")
+                                .append("%s-%s, offsets %s to %s: %s"
+                                        .formatted(
+                                                topic.getName(),
+                                                partition.getPartition(),
+                                                range.getStartOffset(),
+                                                range.getEndOffset() - 1,
+                                                cause(range))));
+            }
+        }
+        return lines.toString();
+    }
+
+    private static String cause(MissingRange range) {
+        return words(range.getCause(), "MISSING_CAUSE_");
     }
 
     private static long count(RestoreReport report, RestoreState state) {
@@ -131,11 +164,11 @@ final class RestoreOutput {
     }
 
     private static String state(RestoredTopic topic) {
-        return topic.getState()
-                .name()
-                .replace("RESTORE_STATE_", "")
-                .replace('_', ' ')
-                .toLowerCase(Locale.ROOT);
+        return words(topic.getState(), "RESTORE_STATE_");
+    }
+
+    private static String words(Enum<?> value, String prefix) {
+        return value.name().replace(prefix, "").replace('_', ' ').toLowerCase(Locale.ROOT);
     }
 
     private static Optional<String> time(RestoreOverview overview) {

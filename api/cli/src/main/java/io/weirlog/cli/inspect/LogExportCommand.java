@@ -16,6 +16,7 @@ import io.weirlog.server.restore.ArchivedBatches;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -63,6 +64,12 @@ final class LogExportCommand extends BaseCommand {
             description = "A backup's name or its cluster's id, if the archive has several.")
     private String backup = "";
 
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "Use the last checkpoint up to this time, such as 2026-01-31T12:00:00Z or -2h.")
+    private Optional<Instant> at = Optional.empty();
+
     @Mixin
     private final StoreOptions store = new StoreOptions();
 
@@ -73,13 +80,19 @@ final class LogExportCommand extends BaseCommand {
     @Override
     public Integer call() throws IOException, CommandFailed {
         if (directory.isPresent()) {
-            if (!backup.isEmpty() || store.hasUrl()) {
-                throw usageError("DIR excludes --archive and --from");
+            if (!backup.isEmpty() || store.hasUrl() || at.isPresent()) {
+                throw usageError("DIR excludes --archive, --from and --at");
             }
             export(directory.get());
         } else {
             try (var opened = store.open()) {
-                ArchivedBatches.readTopic(opened, backup, topic, partition, streams()::report, new ArchivePrinter());
+                ArchivedBatches.readTopic(
+                        opened,
+                        new ArchivedBatches.Point(backup, at),
+                        topic,
+                        partition,
+                        streams()::report,
+                        new ArchivePrinter());
             } catch (ProblemException e) {
                 throw new CommandFailed(e.problem().getMessage(), e);
             }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.client.Isolation;
 import io.weirlog.client.NewTopic;
+import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.Transaction;
 import io.weirlog.client.TransactionOptions;
@@ -145,6 +146,29 @@ class BackupDrillsTest extends DrillBase {
         await(() -> operator.improvise("recovery end --yes").code() == 0);
         awaitHealthy();
         operator.assertAllRan();
+    }
+
+    @Test
+    @Drill(
+            of = "backups.md#an-earlier-time",
+            runs = {"archive checkpoints", "archive restore"})
+    void deletedRecordsReturnBesideTheirTopic() throws Exception {
+        var records = beginWithInvoices();
+        topics.client().admin().deleteRecords(Map.of(new PartitionRef(INVOICES, 0), 2L));
+        operator.awaitOutput("archive checkpoints", "a deletion of records in invoices");
+        var line = operator.improvise("archive checkpoints --archive " + store()).lines().stream()
+                .filter(one -> one.contains(INVOICES))
+                .findFirst()
+                .orElseThrow();
+        var time = line.substring(0, line.indexOf(' '));
+
+        assertContains(
+                operator.improvise("log export invoices --archive " + store() + " --at " + time)
+                        .err(),
+                "exported 4 records");
+        assertContains(operator.run("archive restore", "2026-03-02T09:14:00Z", time), "restored 1 topic");
+        assertContinues("recovered", records);
+        assertRecovered();
     }
 
     private Path store() {

@@ -2,18 +2,23 @@ package io.weirlog.server.restore;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
+import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.archive.DamagedObjectException;
-import io.weirlog.log.archive.Manifest;
+import io.weirlog.log.archive.ManifestDraft;
 import io.weirlog.log.archive.ObjectFooter;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.request.ProblemException;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -38,22 +43,27 @@ public final class ArchivedBatches {
         void run() throws IOException, MalformedBatchException;
     }
 
-    /// Reads a topic as of the backup's newest checkpoint.
+    /// A checkpoint in the store.
     ///
     /// @param backup a name or a cluster id; empty if the store has only one backup
+    /// @param at absent for the newest
+    public record Point(String backup, Optional<Instant> at) {}
+
+    /// Reads a topic as of a checkpoint.
+    ///
     /// @param topic a name, or the id of a deleted topic
     /// @param partition absent for all
-    /// @throws ProblemException if one of these three is unknown
+    /// @throws ProblemException if the checkpoint, the topic or the partition is unknown
     public static void readTopic(
             ObjectStore store,
-            String backup,
+            Point point,
             String topic,
             Optional<Integer> partition,
             Consumer<String> notes,
             Visitor visitor)
             throws IOException {
-        var folder = BackupFolder.find(store, backup, Optional.empty());
-        var checkpoint = folder.newest(folder.checkpoints(), notes).orElseThrow(folder::withoutCheckpoint);
+        var folder = BackupFolder.find(store, point.backup(), Optional.empty());
+        var checkpoint = RestoreSource.choose(folder, folder.checkpoints(), point.at(), notes);
         var source = BackupTopics.require(checkpoint.image(), topic);
         if (partition.isPresent() && source.partition(partition.get()).isEmpty()) {
             throw new ProblemException(ServerProblems.unknownPartition(
@@ -66,29 +76,37 @@ public final class ArchivedBatches {
         notes.accept("reading the checkpoint of " + checkpoint.key().time() + " in " + folder.name());
         for (var head : source.archive().heads().entrySet()) {
             if (partition.map(head.getKey()::equals).orElse(true)) {
-                read(store, head.getKey(), head.getValue(), 0, visitor);
+                var draft = draft(store, source, head.getValue());
+                draft.rebuilt().forEach(loss -> notes.accept("a list of objects is rebuilt: " + loss.problem()));
+                for (var hole : draft.holes()) {
+                    visitor.lost(head.getKey(), new DamagedObjectException(hole.problem()));
+                }
+                read(store, head.getKey(), draft.objects(), head.getValue().start(), visitor);
             }
         }
     }
 
-    /// Visits the batches with records that end after `fromOffset`.
-    static void read(ObjectStore store, int partition, ArchiveHead head, long fromOffset, Visitor visitor)
+    static ManifestDraft draft(ObjectStore store, TopicImage topic, ArchiveHead head) throws IOException {
+        return ManifestDraft.open(
+                store,
+                head,
+                TopicConfigs.effective(topic.configs()).isCompacted(),
+                System.currentTimeMillis(),
+                BackupTopics.folders(topic));
+    }
+
+    /// Visits the batches with records that end after `from`.
+    static void read(ObjectStore store, int partition, List<ArchivedObject> objects, Offset from, Visitor visitor)
             throws IOException {
-        if (head.manifestKey().isEmpty()) {
-            return;
-        }
-        var source = Manifest.Source.of(store);
-        var from = new Offset(Math.max(fromOffset, head.start().value()));
-        var key = head.manifestKey().get();
-        attempt(partition, key, visitor, () -> {
-            for (var object : source.read(key).objectsFrom(from, source)) {
+        for (var object : objects) {
+            if (object.end().isAfter(from)) {
                 attempt(
                         partition,
                         object.key(),
                         visitor,
                         () -> read(ObjectReader.open(store, object), partition, from, visitor));
             }
-        });
+        }
     }
 
     private static void attempt(int partition, String key, Visitor visitor, Step step) throws IOException {

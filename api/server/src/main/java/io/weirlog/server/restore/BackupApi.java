@@ -16,6 +16,7 @@ import io.weirlog.v1.AdoptBackupResponse;
 import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FlushArchiveResponse;
+import io.weirlog.v1.ListBackupsRequest;
 import io.weirlog.v1.ListBackupsResponse;
 import io.weirlog.v1.ReleaseBackupRequest;
 import io.weirlog.v1.ReleaseBackupResponse;
@@ -51,10 +52,10 @@ public final class BackupApi {
 
     public ServerServiceDefinition definition(UploadFlushes flushes) {
         return new ServiceBuilder(BackupServiceGrpc.getServiceDescriptor())
-                .async(BackupServiceGrpc.getListBackupsMethod(), _ -> later(this::list))
                 .async(BackupServiceGrpc.getFlushArchiveMethod(), request -> flush(request.getTopic(), flushes))
                 .async(BackupServiceGrpc.getResumeArchiveMethod(), this::resume)
                 .async(BackupServiceGrpc.getReleaseBackupMethod(), this::release)
+                .async(BackupServiceGrpc.getListBackupsMethod(), request -> later(() -> list(request)))
                 .add(BackupServiceGrpc.getRestoreMethod(), ServerCalls.asyncServerStreamingCall(this::restore))
                 .async(BackupServiceGrpc.getAdoptBackupMethod(), this::adopt)
                 .build();
@@ -64,7 +65,7 @@ public final class BackupApi {
         return context.orElseThrow(() -> RestoreProblems.refused("this broker has no archive: set archive.url"));
     }
 
-    private ListBackupsResponse list() throws IOException {
+    private ListBackupsResponse list(ListBackupsRequest request) throws IOException {
         var own = context().own();
         var response = ListBackupsResponse.newBuilder();
         for (var backup : BackupFolder.all(own.store())) {
@@ -85,7 +86,11 @@ public final class BackupApi {
                     .setPartitions(topic.partitions().size())
                     .setSizeBytes(BackupTopics.sizeBytes(topic));
         }
-        return response.build();
+        if (request.hasCheckpointsOf()) {
+            response.addAllCheckpoints(CheckpointList.of(context().find(request.getCheckpointsOf())));
+        }
+        return response.setFeatureLevel(context().image().state().featureLevel())
+                .build();
     }
 
     private CompletableFuture<FlushArchiveResponse> flush(String topic, UploadFlushes flushes) {

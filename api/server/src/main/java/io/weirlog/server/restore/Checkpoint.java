@@ -7,10 +7,13 @@ import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.storage.v1.CheckpointEnd;
+import io.weirlog.storage.v1.CheckpointLandmark;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /// A cluster's metadata with the positions of its groups and queues. Integers are big-endian:
@@ -27,6 +30,25 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
     private static final int VERSION = 1;
     private static final int HEADER_BYTES = 12;
     private static final int READERS = CheckpointRecord.READERS_FIELD_NUMBER;
+
+    /// Adds the settled positions and the landmarks, which build on the previous checkpoint.
+    ///
+    /// @param keys of the existing checkpoints
+    Checkpoint continuing(
+            Optional<Checkpoint> previous, List<CheckpointKey> keys, List<CheckpointEnd> lagging, MetadataImage image) {
+        var positions = SettledPositions.next(previous, readers, lagging, image, key.millis());
+        var next = body.toBuilder().setEnds(positions.ends());
+        previous.ifPresent(known -> next.addAllLandmarks(Landmarks.after(known, keys, image, key.millis())));
+        return new Checkpoint(key, next.build(), positions.readers());
+    }
+
+    /// Returns why an earlier checkpoint is a landmark, if it is.
+    Optional<String> landmark(CheckpointKey earlier) {
+        return body.getLandmarksList().stream()
+                .filter(one -> one.getKey().equals(earlier.text()))
+                .map(CheckpointLandmark::getReason)
+                .findFirst();
+    }
 
     byte[] encode() throws IOException {
         long bodyBytes = body.getSerializedSize()

@@ -3,6 +3,7 @@ package io.weirlog.server.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Chooses among a cluster's checkpoints. All lists have the oldest first.
 final class CheckpointRetention {
@@ -36,7 +37,11 @@ final class CheckpointRetention {
 
     /// Returns the checkpoints before the floor, and those that neither a restore nor a later floor needs.
     static List<CheckpointKey> expired(
-            List<CheckpointKey> keys, long nowMillis, long keepMillis, long uploadIntervalMillis) {
+            List<CheckpointKey> keys,
+            long nowMillis,
+            long keepMillis,
+            long uploadIntervalMillis,
+            Predicate<CheckpointKey> isLandmark) {
         var usable = keys.subList(
                 floor(keys, nowMillis, keepMillis).map(keys::indexOf).orElse(0), keys.size());
         var expired = new ArrayList<>(keys.subList(0, keys.size() - usable.size()));
@@ -44,7 +49,8 @@ final class CheckpointRetention {
                 NEWEST_KEPT, since(usable, nowMillis - uploadIntervalMillis).size());
         long stepMillis = Math.max(1, keepMillis / STEPS);
         for (int i = 1; i < usable.size() - recent; i++) {
-            if (usable.get(i).millis() / stepMillis == usable.get(i - 1).millis() / stepMillis) {
+            if (usable.get(i).millis() / stepMillis == usable.get(i - 1).millis() / stepMillis
+                    && !isLandmark.test(usable.get(i))) {
                 expired.add(usable.get(i));
             }
         }

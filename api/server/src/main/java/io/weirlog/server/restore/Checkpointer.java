@@ -89,12 +89,13 @@ public final class Checkpointer implements AutoCloseable {
             }
             if (rank == 0 || System.currentTimeMillis() - currentMillis > (rank + 1) * intervalMillis) {
                 context.ownership().check();
-                var all = Stream.concat(keys.stream(), Stream.of(write(context, keys)))
+                var written = upload(context, keys);
+                var all = Stream.concat(keys.stream(), Stream.of(written.key()))
                         .sorted(Comparator.comparing(CheckpointKey::text))
                         .toList();
                 // A restore takes the last one, which is not the new one if the metadata index has gone back.
                 currentMillis = all.getLast().millis();
-                prune(all, trustedMillis.getAsLong());
+                prune(all, written, trustedMillis.getAsLong());
             }
         } catch (IOException | RuntimeException e) {
             warn("the archive's checkpoint", e);
@@ -103,9 +104,13 @@ public final class Checkpointer implements AutoCloseable {
 
     /// @param keys of the existing checkpoints
     static CheckpointKey write(BackupContext context, List<CheckpointKey> keys) throws IOException {
+        return upload(context, keys).key();
+    }
+
+    private static Checkpoint upload(BackupContext context, List<CheckpointKey> keys) throws IOException {
         var backup = context.own();
         long intervalMillis = context.config().checkpointInterval().toMillis();
-        var previous = backup.newest(keys, LOG::warn).map(Checkpoint::readers).orElse(List.of());
+        var previous = backup.newest(keys, LOG::warn);
         var survey = new ReaderSurvey(
                 context.services(), Deadline.after(Math.max(SURVEY_MILLIS_MIN, intervalMillis), TimeUnit.MILLISECONDS));
         survey.run()
@@ -122,15 +127,14 @@ public final class Checkpointer implements AutoCloseable {
                 image.index(),
                 System.currentTimeMillis(),
                 ThreadLocalRandom.current().nextInt());
-        context.store()
-                .put(
-                        key.text(),
-                        ObjectStore.Body.of(
-                                new Checkpoint(key, body.build(), survey.mergedWith(previous, image)).encode()));
-        return key;
+        var readers = survey.mergedWith(previous.map(Checkpoint::readers).orElse(List.of()), image);
+        var checkpoint = new Checkpoint(key, body.build(), readers)
+                .continuing(previous, keys, PartitionEnds.lagging(context.services(), image), image);
+        context.store().put(key.text(), ObjectStore.Body.of(checkpoint.encode()));
+        return checkpoint;
     }
 
-    private void prune(List<CheckpointKey> keys, long nowMillis) throws IOException {
+    private void prune(List<CheckpointKey> keys, Checkpoint newest, long nowMillis) throws IOException {
         // The cluster may have moved to a new folder since the listing.
         var own = CheckpointKey.folder(context.own().name());
         if (context.image().isRecovering()
@@ -139,7 +143,11 @@ public final class Checkpointer implements AutoCloseable {
         }
         long keepMillis = context.ownership().keepMillis();
         for (var key : CheckpointRetention.expired(
-                keys, nowMillis, keepMillis, context.config().interval().toMillis())) {
+                keys,
+                nowMillis,
+                keepMillis,
+                context.config().interval().toMillis(),
+                one -> newest.landmark(one).isPresent())) {
             context.store().delete(key.text());
         }
         floor.set(CheckpointRetention.floor(keys, nowMillis, keepMillis));

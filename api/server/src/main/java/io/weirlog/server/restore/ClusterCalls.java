@@ -6,9 +6,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.weirlog.common.Backoff;
+import io.weirlog.metadata.command.AccessRequest;
+import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
@@ -60,6 +63,10 @@ final class ClusterCalls {
 
     static RequestId requestId() {
         return new RequestId(UUID.randomUUID());
+    }
+
+    static MetadataCommand recording(RestoreStep step, Optional<AccessRequest> change) {
+        return new MetadataCommand.AlterArchive(requestId(), new ArchiveRequest.RecordRestore(step, change));
     }
 
     Channel services() {

@@ -1,9 +1,10 @@
 package io.weirlog.server.restore;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.log.EmptyBatch;
+import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
@@ -43,7 +45,8 @@ final class CompactedImport {
     private final ClusterCalls calls;
     private final TopicImage topic;
     private final int partition;
-    private final ArchiveHead head;
+    private final Offset startOffset;
+    private final Offset endOffset;
 
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
 
@@ -56,18 +59,19 @@ final class CompactedImport {
 
     private record Sent(long end, int bytes) {}
 
-    CompactedImport(ClusterCalls calls, TopicImage topic, int partition, ArchiveHead head) {
+    CompactedImport(ClusterCalls calls, TopicImage topic, int partition, Offset startOffset, Offset endOffset) {
         this.calls = calls;
         this.topic = topic;
         this.partition = partition;
-        this.head = head;
+        this.startOffset = startOffset;
+        this.endOffset = endOffset;
     }
 
     /// @param progress receives the size of each batch
-    void run(ObjectStore store, LongConsumer progress) {
+    void run(ObjectStore store, List<ArchivedObject> objects, LongConsumer progress) {
         acknowledgedEnd = logEnd();
-        calls.retry(() -> copy(store, progress), () -> acknowledgedEnd);
-        if (head.start().value() > 0
+        calls.retry(() -> copy(store, objects, progress), () -> acknowledgedEnd);
+        if (startOffset.value() > 0
                 && TopicConfigs.effective(topic.configs())
                         .list(TopicConfigs.CLEANUP_POLICY)
                         .contains("delete")) {
@@ -76,7 +80,7 @@ final class CompactedImport {
                     .setTopic(topic.name())
                     .setTopicId(Uuids.bytes(topic.id()))
                     .setPartition(partition)
-                    .setOffset(head.start().value());
+                    .setOffset(startOffset.value());
             calls.call(
                     AdminServiceGrpc.getDeleteRecordsMethod(),
                     request.build(),
@@ -100,22 +104,27 @@ final class CompactedImport {
                 .getOffset();
     }
 
-    private long copy(ObjectStore store, LongConsumer progress) throws IOException {
+    private long copy(ObjectStore store, List<ArchivedObject> objects, LongConsumer progress) throws IOException {
         inFlight.clear();
         results.clear();
         inFlightBytes = 0;
         sentEnd = acknowledgedEnd;
         try (var stream = new AppendStream(calls.services())) {
-            ArchivedBatches.read(store, partition, head, sentEnd, (_, batch, start) -> {
-                if (batch.baseOffset() < sentEnd) {
-                    throw RestoreProblems.refused(
-                            "the backup has changed since the restore began: delete the topic and restore it again");
-                }
-                fillGap(stream, batch.baseOffset());
-                send(stream, importable(batch, start));
-                progress.accept(batch.sizeBytes());
-            });
-            fillGap(stream, head.end().value());
+            ArchivedBatches.read(
+                    store,
+                    partition,
+                    objects,
+                    new Offset(Math.max(sentEnd, startOffset.value())),
+                    (_, batch, start) -> {
+                        if (batch.baseOffset() < sentEnd) {
+                            throw RestoreProblems.refused(
+                                    "the backup has changed since the restore began: delete the topic and restore it again");
+                        }
+                        fillGap(stream, batch.baseOffset());
+                        send(stream, importable(batch, start));
+                        progress.accept(batch.sizeBytes());
+                    });
+            fillGap(stream, endOffset.value());
             while (!inFlight.isEmpty()) {
                 awaitFirst(stream);
             }

@@ -2,14 +2,45 @@ package io.weirlog.server.restore;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 
 /// An encoded group or queue. One broker holds the positions of the whole cluster, and decoded ones would take four
 /// times the heap.
 record PackedReader(ByteString bytes) {
     static PackedReader of(CheckpointReader reader) {
         return new PackedReader(reader.toByteString());
+    }
+
+    static Map<String, PackedReader> byTitle(List<PackedReader> readers) {
+        var byTitle = new HashMap<String, PackedReader>();
+        readers.forEach(reader -> byTitle.put(ReaderSurvey.title(reader.unpack()), reader));
+        return byTitle;
+    }
+
+    /// Replaces each position with a function of it and of this reader's position in an earlier checkpoint.
+    PackedReader combinedWith(
+            Map<String, PackedReader> earlier,
+            BiFunction<CheckpointPosition, Optional<CheckpointPosition>, CheckpointPosition> combine) {
+        var reader = unpack();
+        var then = new HashMap<TopicPartition, CheckpointPosition>();
+        Optional.ofNullable(earlier.get(ReaderSurvey.title(reader)))
+                .ifPresent(known -> known.unpack().getPositionsList().forEach(one -> then.put(partition(one), one)));
+        var next = reader.toBuilder().clearPositions();
+        reader.getPositionsList()
+                .forEach(now -> next.addPositions(combine.apply(now, Optional.ofNullable(then.get(partition(now))))));
+        return of(next.build());
+    }
+
+    private static TopicPartition partition(CheckpointPosition position) {
+        return PartitionEnds.partition(position.getTopicId(), position.getPartition());
     }
 
     CheckpointReader unpack() {

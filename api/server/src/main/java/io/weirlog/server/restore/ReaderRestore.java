@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -58,13 +59,27 @@ final class ReaderRestore {
     }
 
     /// Goes back to the positions of an earlier checkpoint, where these are lower.
-    void lowerTo(CheckpointReader earlier) {
-        var positions = positions(packed.unpack());
-        positions(earlier)
-                .forEach((place, then) ->
-                        positions.computeIfPresent(place, (_, now) -> then.getOffset() < now.getOffset() ? then : now));
-        packed = PackedReader.of(
-                reader.toBuilder().addAllPositions(positions.values()).build());
+    ///
+    /// @param choice picks the target from an earlier position, which the reader may lack
+    /// @return whether a position has gone back to the start
+    boolean lowerTo(Map<String, PackedReader> earlier, UnaryOperator<Optional<CheckpointPosition>> choice) {
+        long atStart = positionsAtStart();
+        packed = packed.combinedWith(
+                earlier,
+                (now, then) -> choice.apply(then)
+                        .filter(target -> target.getOffset() < now.getOffset())
+                        .map(target -> now.toBuilder()
+                                .setOffset(target.getOffset())
+                                .setNote(target.getNote())
+                                .build())
+                        .orElse(now));
+        return positionsAtStart() > atStart;
+    }
+
+    private long positionsAtStart() {
+        return positions(packed.unpack()).values().stream()
+                .filter(one -> one.getOffset() == 0)
+                .count();
     }
 
     private Map<Place, CheckpointPosition> positions(CheckpointReader whole) {

@@ -1,15 +1,12 @@
 package io.weirlog.server.restore;
 
-import io.weirlog.metadata.command.AccessRequest;
-import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.server.request.ProblemException;
-import io.weirlog.v1.AlterSettingsRequest;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoreResponse;
-import io.weirlog.v1.SettingsServiceGrpc;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -41,7 +38,10 @@ final class RestoreRun {
         plan.check(context.image(), notes::add);
         send(RestoreResponse.newBuilder().setOverview(plan.overview()));
         notes.forEach(this::note);
-        if (!request.getValidateOnly()) {
+        if (request.getValidateOnly()) {
+            plan.examine(TopicRestore::inspect, this::note);
+            rewindReaders(plan);
+        } else {
             carryOut(plan);
         }
         plan.topics().forEach(topic -> send(RestoreResponse.newBuilder().setTopic(topic.result())));
@@ -51,48 +51,50 @@ final class RestoreRun {
         LOG.info(
                 "restoring {} topics from the backup {}",
                 plan.pending().size(),
-                plan.backup().name());
+                plan.source().backup().name());
         progress.setTopicsTotal(plan.pending().size())
                 .setBytesTotal(plan.pending().stream()
-                        .filter(TopicRestore::isCopied)
-                        .mapToLong(topic -> BackupTopics.sizeBytes(topic.source()))
+                        .mapToLong(TopicRestore::bytesToRead)
                         .sum());
         calls.retry(() -> {
             markUse(plan);
             return plan;
         });
-        // A failure here ends the restore: a missing rule that denies would expose records.
-        plan.entries().rights().forEach(this::alterAccess);
+        plan.entries().ifPresent(EntryRestore::restoreRights);
         ClusterCalls.concurrently(
                 plan.pending(),
-                topic -> topic.attempt(() -> {
-                    topic.creation(plan.foreign()).ifPresent(calls::propose);
-                    topic.awaitLeaders();
-                    advance(topic.isCopied() ? 0 : 1, 0);
-                }));
+                topic -> topic.attempt(() -> topic.plan().preparation().ifPresent(calls::propose)));
+        requireCheckpoint(plan);
+        plan.examine((topic, partition) -> topic.takeOver(partition, bytes -> advance(0, bytes)), this::note);
+        ClusterCalls.concurrently(plan.pending(), topic -> topic.attempt(topic::awaitLeaders));
         // One copy at a time keeps a single block in the heap.
-        plan.pending().stream()
-                .filter(TopicRestore::isCopied)
+        plan.pending()
                 .forEach(topic -> topic.attempt(() -> {
                     topic.copy(bytes -> advance(0, bytes));
+                    topic.failIfDamaged();
                     advance(1, 0);
                 }));
+        rewindReaders(plan);
         var image = context.newestImage();
-        plan.pending().forEach(topic -> topic.skipIfOpened(image));
+        plan.pending().forEach(topic -> topic.skipIfFinished(image));
         restoreReaders(plan);
         ClusterCalls.concurrently(plan.pending(), topic -> topic.attempt(topic::open));
-        restoreLimits(plan.entries());
+        plan.entries()
+                .map(EntryRestore::restoreLimits)
+                .orElse(List.of())
+                .forEach(failure -> send(RestoreResponse.newBuilder().setFailure(failure)));
         calls.checkCancelled();
-        LOG.info("the restore from the backup {} has ended", plan.backup().name());
+        LOG.info(
+                "the restore from the backup {} has ended",
+                plan.source().backup().name());
     }
 
     /// Marks the backup, and those from which its own topics were restored.
     private void markUse(RestorePlan plan) throws IOException {
-
-        if (plan.foreign().isPresent() && !plan.pending().isEmpty()) {
+        if (!plan.source().isOwn() && !plan.pending().isEmpty()) {
             for (var folder : BackupFolder.all(context.store())) {
-                if (folder.equals(plan.backup())
-                        || folder.users().contains(plan.backup().name())) {
+                if (folder.equals(plan.source().backup())
+                        || folder.users().contains(plan.source().backup().name())) {
                     folder.markUsedBy(context.own().name());
                 }
             }
@@ -105,7 +107,7 @@ final class RestoreRun {
                 plan.readers(),
                 reader -> reader.isQueue()
                         && reader.attempt(() -> {
-                            if (plan.foreign().isPresent()) {
+                            if (!plan.source().isOwn()) {
                                 reader.createQueue(context.image(), this::note);
                             }
                             reader.seekQueue();
@@ -113,27 +115,31 @@ final class RestoreRun {
         ClusterCalls.concurrently(plan.readers(), reader -> !reader.isQueue() && reader.attempt(reader::commit));
     }
 
-    private void restoreLimits(MissingEntries entries) {
-        entries.quotas().forEach(quota -> reportingFailure("a quota", () -> alterAccess(quota)));
-        if (!entries.settings().isEmpty()) {
-            var request = AlterSettingsRequest.newBuilder()
-                    .putAllSet(entries.settings())
-                    .build();
-            reportingFailure(
-                    "the settings " + entries.settings(),
-                    () -> calls.call(SettingsServiceGrpc.getAlterSettingsMethod(), request));
+    /// This cluster's sweep spares the objects of a checkpoint while that or an older one exists, and those of a
+    /// restored topic from its creation on. The two times must overlap (A4).
+    private void requireCheckpoint(RestorePlan plan) {
+        var source = plan.source();
+        if (!source.undeletes()
+                && context.image()
+                        .state()
+                        .archives()
+                        .sweptPrefixes()
+                        .contains(source.backup().name())
+                && Collections.disjoint(calls.retry(source.backup()::checkpoints), source.keys())) {
+            plan.pending().stream()
+                    .filter(topic -> topic.plan().existing().isEmpty())
+                    .forEach(topic ->
+                            topic.fail("its checkpoint has just expired: delete the topic, and choose a later time"));
         }
     }
 
-    private void alterAccess(AccessRequest request) {
-        calls.propose(new MetadataCommand.AlterAccess(ClusterCalls.requestId(), request));
-    }
-
-    private void reportingFailure(String subject, Runnable step) {
-        try {
-            step.run();
-        } catch (ProblemException e) {
-            send(RestoreResponse.newBuilder().setFailure(subject + " cannot be restored: " + e.getMessage()));
+    /// The readers of this cluster's own topics still have their results.
+    private void rewindReaders(RestorePlan plan) {
+        if (!plan.source().isOwn() && !plan.readers().isEmpty()) {
+            calls.retry(() -> {
+                new ReaderRewind(plan.source(), plan.readers(), this::note).run(plan.topics());
+                return plan;
+            });
         }
     }
 

@@ -1,103 +1,76 @@
 package io.weirlog.server.restore;
 
 import io.weirlog.common.ArchiveHead;
-import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
-import io.weirlog.log.archive.Manifest;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.archive.ArchiveKey;
+import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.NewTopic;
-import io.weirlog.metadata.command.TopicRef;
-import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.MissingCause;
+import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoreState;
 import io.weirlog.v1.RestoredPartition;
 import io.weirlog.v1.RestoredTopic;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 
-/// Restores one topic. The topic has `importing=true` from its creation until its records and its readers' offsets are
-/// back. So nobody writes to a half-restored topic, and a repeated restore knows which topics are unfinished.
+/// Carries out a [TopicPlan]. The topic has `importing=true` from its creation until its records and its readers'
+/// offsets are back, so nobody writes to a half-restored topic.
 final class TopicRestore {
-    /// The old cluster went on after its last checkpoint. Its clients may know later epochs and producer ids.
-    private static final int EPOCH_GAP = 100_000;
-
-    private static final long PRODUCER_ID_GAP = 1L << 32;
-
     private final BackupContext context;
     private final ClusterCalls calls;
-    private final TopicImage source;
-    private final String name;
-    private final Optional<TopicImage> existing;
-    private final TopicId id;
-    private final int replicationFactor;
+    private final TopicPlan plan;
     private final Map<Integer, RestoredPartition> partitions = new ConcurrentSkipListMap<>();
+
+    /// The objects to copy, by partition.
+    private final Map<Integer, List<ArchivedObject>> copies = new ConcurrentSkipListMap<>();
 
     private volatile RestoreState state = RestoreState.RESTORE_STATE_PLANNED;
     private volatile String failure = "";
+    private volatile boolean rebuilt;
 
-    /// @param source the topic itself if it has taken over a deleted topic's heads already
-    TopicRestore(BackupContext context, ClusterCalls calls, TopicImage source, String name) {
+    TopicRestore(BackupContext context, ClusterCalls calls, TopicPlan plan) {
         this.context = context;
         this.calls = calls;
-        this.source = source;
-        this.name = name;
-        var image = context.image();
-        existing = image.topic(name);
-        id = existing.map(TopicImage::id).orElseGet(() -> BackupTopics.newId(source.id()));
-        long brokers = image.brokers().stream()
-                .filter(broker -> image.state().acceptsReplicas(broker.id()))
-                .count();
-        replicationFactor =
-                existing.map(TopicImage::replicationFactor).orElse(Math.clamp(brokers, 1, source.replicationFactor()));
-        if (existing.isPresent()
-                && !id.equals(source.id())
-                && !BackupTopics.isRestoredFrom(existing.get(), source.id())) {
-            fail("another topic has this name: delete it, or restore under a new name");
-        } else if (existing.isPresent() && !BackupTopics.isImporting(existing.get())) {
+        this.plan = plan;
+        if (plan.wasDeleted()) {
             state = RestoreState.RESTORE_STATE_RESTORED_BEFORE;
+        } else {
+            plan.conflict().ifPresentOrElse(this::fail, () -> skipIfFinished(plan.cluster()));
         }
     }
 
-    TopicImage source() {
-        return source;
+    TopicPlan plan() {
+        return plan;
     }
 
     String name() {
-        return name;
+        return plan.name();
     }
 
     TopicId id() {
-        return id;
+        return plan.id();
     }
 
     boolean isPending() {
         return state == RestoreState.RESTORE_STATE_PLANNED;
     }
 
-    boolean isCopied() {
-        return TopicConfigs.effective(source.configs()).isCompacted();
-    }
-
-    boolean hasFewerReplicas() {
-        return replicationFactor < source.replicationFactor();
-    }
-
-    /// Returns whether the original was itself the target of an unfinished copy.
-    boolean staysClosed() {
-        return !id.equals(source.id()) && BackupTopics.isImporting(source);
+    boolean wasRebuilt() {
+        return rebuilt;
     }
 
     void fail(String why) {
@@ -117,106 +90,146 @@ final class TopicRestore {
         return isPending();
     }
 
-    /// Leaves the topic alone if a restore on another broker has finished it: its readers may have continued since.
-    void skipIfOpened(MetadataImage image) {
-        if (image.topic(id).filter(topic -> !BackupTopics.isImporting(topic)).isPresent()) {
+    /// Leaves the topic alone if another restore has finished it: its readers may have continued since.
+    void skipIfFinished(MetadataImage image) {
+        if (image.topic(id()).filter(BackupTopics::isFinished).isPresent()) {
             state = RestoreState.RESTORE_STATE_RESTORED_BEFORE;
         }
     }
 
     boolean hasPartition(int partition) {
-        return existing.orElse(source).partition(partition).isPresent();
+        return partition >= 0 && partition < plan.partitions();
     }
 
-    /// An unfinished topic keeps the heads of its creation, even if the backup has grown since.
-    private Optional<ArchiveHead> head(int partition) {
-        return existing.filter(_ -> !isCopied()).orElse(source).archiveHead(partition);
+    boolean lacks(MissingCause cause) {
+        return partitions.values().stream()
+                .flatMap(one -> one.getMissingList().stream())
+                .anyMatch(range -> range.getCause() == cause);
     }
 
-    boolean hasExpiredRecords(long nowMillis) {
-        var configs = TopicConfigs.effective(source.configs());
-        long retentionMillis = configs.limit(TopicConfigs.RETENTION_MS).orElse(Long.MAX_VALUE);
-        return configs.list(TopicConfigs.CLEANUP_POLICY).contains("delete")
-                && configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty()
-                && source.archive().heads().values().stream()
-                        .flatMap(head -> head.contents().stream())
-                        .anyMatch(contents -> nowMillis - contents.oldestMillis() > retentionMillis);
+    /// Returns the offsets at which a partition's restored records break off, as far as they are known.
+    LongStream breaks(int partition) {
+        var gaps = partitions.getOrDefault(partition, RestoredPartition.getDefaultInstance()).getMissingList().stream()
+                .filter(range -> range.getCause() != MissingCause.MISSING_CAUSE_EXPIRED)
+                .mapToLong(MissingRange::getStartOffset);
+        return LongStream.concat(
+                gaps,
+                plan.origin().stream().mapToLong(origin -> origin.end(partition).value()));
     }
 
     /// Moves a reader's offset into the restored range. Outside of it, the reader's reset policy might skip records.
     long clamp(int partition, long offset) {
-        return head(partition)
-                .map(head -> Math.clamp(offset, head.start().value(), head.end().value()))
-                .orElse(0L);
+        var restored = partitions.getOrDefault(partition, RestoredPartition.getDefaultInstance());
+        long start = restored.getMissingList().stream()
+                .filter(range -> range.getCause() == MissingCause.MISSING_CAUSE_EXPIRED && !plan.isCopied())
+                .mapToLong(MissingRange::getEndOffset)
+                .findFirst()
+                .orElse(restored.getStartOffset());
+        return Math.clamp(offset, start, restored.getEndOffset());
     }
 
-    /// Reads a partition's manifest, so that the plan shows whether it is sound.
+    /// Compares a partition with the listing, for the plan.
     void inspect(int partition) {
-        var result = RestoredPartition.newBuilder().setPartition(partition);
-        var head = head(partition);
-        head.ifPresent(known -> result.setStartOffset(known.start().value())
-                .setEndOffset(known.end().value())
-                .setSizeBytes(known.sizeBytes()));
-        try {
-            head.flatMap(ArchiveHead::manifestKey)
-                    .flatMap(key -> latestTime(calls.retry(
-                            () -> Manifest.Source.of(context.store()).read(key))))
-                    .ifPresent(time -> result.setLatestTime(ProtoTimes.timestamp(time)));
-        } catch (ProblemException e) {
-            if (e.problem().getReason() != ErrorReason.ERROR_REASON_LOG_CORRUPT) {
-                throw e;
+        describe(partition, check(head(plan.heads(), partition)));
+    }
+
+    /// Checks a partition of the created topic, and gives it a manifest in its own folder. The source's cluster deletes
+    /// a manifest soon after its next upload.
+    void takeOver(int partition, LongConsumer progress) {
+        calls.retry(() -> {
+            var head = head(plan.isCopied() ? plan.heads() : created().archive().heads(), partition);
+            var check = check(head);
+            boolean more = readsObjects();
+            while (more) {
+                more = calls.retry(() -> check.readNext(progress));
             }
-            result.setDamage(e.problem().getMessage());
-        }
-        partitions.put(partition, result.build());
+            describe(partition, check);
+            if (plan.isCopied()) {
+                copies.put(partition, check.soundObjects(plan.acceptsLoss()));
+            } else if (!check.hasLosses() || plan.from().request().getAcceptLoss()) {
+                writeManifest(partition, head, check);
+            }
+            return check;
+        });
     }
 
-    private static Optional<Instant> latestTime(Manifest manifest) {
-        return Stream.concat(
-                        manifest.pages().stream().map(Manifest.Page::latestTimestampMillis),
-                        manifest.entries().stream().map(entry -> entry.object().latestTimestampMillis()))
-                .filter(millis -> millis >= 0)
-                .max(Long::compare)
-                .map(Instant::ofEpochMilli);
+    private boolean readsObjects() {
+        return plan.isCopied() || !plan.from().request().getSkipReading();
     }
 
-    /// Returns the command that creates the topic, unless an earlier restore has done so.
-    ///
-    /// @param foreign the metadata of the source, if that is another cluster
-    Optional<MetadataCommand> creation(Optional<MetadataImage> foreign) {
-        if (existing.isPresent()) {
-            return Optional.empty();
+    long bytesToRead() {
+        long bytes =
+                plan.heads().values().stream().mapToLong(ArchiveHead::sizeBytes).sum();
+        return (readsObjects() ? bytes : 0) + (plan.isCopied() ? bytes : 0);
+    }
+
+    private static ArchiveHead head(Map<Integer, ArchiveHead> heads, int partition) {
+        return heads.getOrDefault(
+                partition, ArchiveHead.emptyAt(Offset.ZERO, Optional.empty(), ArchiveHead.NO_VERSION));
+    }
+
+    private PartitionCheck check(ArchiveHead head) {
+        return calls.retry(() -> new PartitionCheck(context.store(), plan.source(), head));
+    }
+
+    private void describe(int partition, PartitionCheck check) {
+        var writtenEnd = Optional.ofNullable(plan.from()
+                        .laggingEnds()
+                        .get(new TopicPartition(plan.source().id(), partition)))
+                .filter(end -> end != PartitionEnds.UNKNOWN)
+                .map(Offset::new);
+        partitions.put(
+                partition,
+                check.describe(partition, RetentionLimits.of(plan.configs()), writtenEnd, System.currentTimeMillis()));
+        if (check.wasRebuilt()) {
+            rebuilt = true;
         }
-        var configs = new TreeMap<>(source.configs());
-        configs.put(TopicConfigs.IMPORTING, "true");
-        if (!name.equals(source.name())) {
-            configs.remove(TopicConfigs.RETENTION_QUEUE);
+    }
+
+    private void writeManifest(int partition, ArchiveHead head, PartitionCheck check) {
+        var folder = ArchiveKey.partitionFolder(
+                context.own().name(), created().archive().id(), partition);
+        if (head.manifestKey().filter(key -> !key.startsWith(folder)).isEmpty()
+                && !check.hasLosses()
+                && !check.wasRebuilt()) {
+            return;
         }
-        var topic = new NewTopic(name, id, source.partitions().size(), replicationFactor, configs);
-        var heads =
-                isCopied() ? Map.<Integer, ArchiveHead>of() : source.archive().heads();
-        int lastEpoch = source.partitions().stream()
-                .mapToInt(one -> one.leaderEpoch().value())
-                .max()
-                .orElseThrow();
-        ArchiveRequest request = foreign.isEmpty() && !isCopied()
-                ? new ArchiveRequest.UndeleteTopic(topic, source.id())
-                : new ArchiveRequest.RestoreTopic(
-                        topic,
-                        heads.isEmpty() ? id : source.archive().id(),
-                        heads,
-                        new LeaderEpoch(Math.addExact(lastEpoch, EPOCH_GAP)),
-                        foreign.map(image -> image.state().nextProducerId() + PRODUCER_ID_GAP)
-                                .orElse(0L));
-        return Optional.of(new MetadataCommand.AlterArchive(ClusterCalls.requestId(), request));
+        var written = calls.retry(() -> check.repaired()
+                .write(kind -> new ArchiveKey(
+                                head.version(), ThreadLocalRandom.current().nextLong(), kind)
+                        .in(folder)));
+        var epoch = created().partitions().get(partition).leaderEpoch();
+        calls.propose(new MetadataCommand.AlterArchive(
+                ClusterCalls.requestId(),
+                new ArchiveRequest.Commit(
+                        List.of(new ArchiveRequest.HeadChange(new TopicPartition(id(), partition), epoch, written)))));
+        if (!head(created().archive().heads(), partition).manifestKey().equals(written.manifestKey())) {
+            throw new ProblemException(RestoreProblems.transientFailure(
+                    ErrorReason.ERROR_REASON_NOT_LEADER,
+                    "the leader or the archive of partition " + partition + " keeps changing"));
+        }
     }
 
     /// Copies all partitions that it can, and then reports the first failure.
     void copy(LongConsumer progress) {
         var failures = new ArrayList<String>();
-        source.archive().heads().forEach((partition, head) -> {
+        copies.forEach((partition, objects) -> {
+            var head = head(plan.heads(), partition);
+            boolean stopsEarly = !plan.acceptsLoss()
+                    && !Objects.requireNonNull(partitions.get(partition))
+                            .getDamage()
+                            .isEmpty();
+            if (head.end().equals(Offset.ZERO) || (stopsEarly && objects.isEmpty())) {
+                return;
+            }
             try {
-                new CompactedImport(calls, created(), partition, head).run(context.store(), progress);
+                new CompactedImport(
+                                calls,
+                                created(),
+                                partition,
+                                head.start(),
+                                stopsEarly ? objects.getLast().end() : head.end())
+                        .run(context.store(), objects, progress);
             } catch (ProblemException e) {
                 if (RestoreProblems.isTransient(e.problem())) {
                     throw e;
@@ -229,33 +242,45 @@ final class TopicRestore {
         }
     }
 
+    /// The store may be a copy that is still incomplete, so only an operator gives records up.
+    void failIfDamaged() {
+        partitions.values().stream()
+                .filter(one -> !one.getDamage().isEmpty() && !plan.acceptsLoss())
+                .findFirst()
+                .ifPresent(one -> fail("partition " + one.getPartition() + " cannot be read completely: "
+                        + one.getDamage() + ". Put the objects back, or restore all other records with --accept-loss"));
+    }
+
     void awaitLeaders() {
         context.openings().await(created());
     }
 
     void open() {
-        if (!staysClosed()) {
-            calls.propose(new MetadataCommand.AlterTopicConfigs(
-                    ClusterCalls.requestId(), new TopicRef.ById(id), Map.of(), Set.of(TopicConfigs.IMPORTING)));
-            awaitLeaders();
-        }
+        plan.completion().ifPresent(calls::propose);
+        awaitLeaders();
         state = RestoreState.RESTORE_STATE_RESTORED;
     }
 
     private TopicImage created() {
         return context.image()
-                .topic(id)
-                .or(() -> context.newestImage().topic(id))
+                .topic(id())
+                .or(() -> context.newestImage().topic(id()))
                 .orElseThrow(() -> RestoreProblems.refused("the topic was deleted during the restore"));
     }
 
     RestoredTopic result() {
-        return RestoredTopic.newBuilder()
-                .setName(name)
+        var result = RestoredTopic.newBuilder()
+                .setName(name())
                 .setState(state)
                 .setFailure(failure)
-                .setReplicationFactor(replicationFactor)
-                .addAllPartitions(state == RestoreState.RESTORE_STATE_FAILED ? List.of() : partitions.values())
-                .build();
+                .setReplicationFactor(plan.replicationFactor());
+        if (state != RestoreState.RESTORE_STATE_FAILED) {
+            result.addAllPartitions(partitions.values());
+        } else if (lacks(MissingCause.MISSING_CAUSE_LOST)) {
+            partitions
+                    .values()
+                    .forEach(one -> result.addPartitions(one.toBuilder().clearDamage()));
+        }
+        return result.build();
     }
 }

@@ -62,7 +62,7 @@ class CheckpointTest {
         for (long now = 0; now < 4 * DAY; now += MINUTE + random.nextLong(MINUTE)) {
             keys.add(new CheckpointKey(Long.toString(now), now));
             var floor = CheckpointRetention.floor(keys, now, DAY);
-            keys.removeAll(CheckpointRetention.expired(keys, now, DAY, 10 * MINUTE));
+            keys.removeAll(CheckpointRetention.expired(keys, now, DAY, 10 * MINUTE, _ -> false));
 
             assertEquals(now < DAY ? Optional.empty() : Optional.of(keys.getFirst()), floor);
             assertTrue(now < DAY || now - keys.getFirst().millis() >= DAY);
@@ -84,7 +84,7 @@ class CheckpointTest {
             var keys = new ArrayList<CheckpointKey>();
             for (long now = start; now < start + 4 * DAY; now += 10 * MINUTE) {
                 keys.add(new CheckpointKey(Long.toString(now), now == start + 2 * DAY ? wrong : now));
-                keys.removeAll(CheckpointRetention.expired(keys, now, DAY, 10 * MINUTE));
+                keys.removeAll(CheckpointRetention.expired(keys, now, DAY, 10 * MINUTE, _ -> false));
 
                 long age = now - Long.parseLong(keys.getFirst().text());
                 assertTrue(now < start + DAY || (age >= DAY * 3 / 4 && age <= DAY * 3 / 2), keys::toString);

@@ -9,6 +9,7 @@ import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.GroupPosition;
 import io.weirlog.client.Isolation;
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.RestoreReport;
@@ -18,8 +19,10 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreLocation;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.Backup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,6 +35,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /// One store with the helpers that tests of restores share.
 record RestoreScene(Path root) {
@@ -44,6 +49,31 @@ record RestoreScene(Path root) {
         return setup.with(ConfigKeys.ARCHIVE_URL, root.toString())
                 .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50")
                 .with(ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
+    }
+
+    /// Starts a node in a folder beside the store, and waits for its first checkpoint.
+    TestNode startNode(String name, UnaryOperator<NodeSetup> changes) throws NodeStartException {
+        var node = changes.apply(archiving(NodeSetup.in(root.resolveSibling(name))))
+                .start();
+        backupOf(node.client());
+        return node;
+    }
+
+    TestNode startNode(String name) throws NodeStartException {
+        return startNode(name, UnaryOperator.identity());
+    }
+
+    /// Writes one batch, which becomes one object, and waits for its checkpoint.
+    void archive(TestNode node, String topic, int count) throws IOException {
+        var options = ProducerOptions.builder().linger(Duration.ofSeconds(5)).build();
+        try (var producer = node.client().producer(options)) {
+            for (int i = 0; i < count; i++) {
+                var _ = producer.send(ProducerRecord.of(topic, UUID.randomUUID().toString(), "value")
+                        .toPartition(0));
+            }
+            producer.flush(TIMEOUT);
+        }
+        awaitBackup(node.client(), topic);
     }
 
     /// Waits for the cluster's first checkpoint.
@@ -141,6 +171,15 @@ record RestoreScene(Path root) {
     static long committed(WeirlogClient client, String topic) {
         return Objects.requireNonNull(client.groups().committed("readers").get(new PartitionRef(topic, 0)))
                 .nextOffset();
+    }
+
+    static List<String> missing(RestoreReport report) {
+        return report.topics().stream()
+                .flatMap(topic -> topic.getPartitionsList().stream())
+                .flatMap(partition -> partition.getMissingList().stream())
+                .map(range -> range.getCause().name().replace("MISSING_CAUSE_", "") + " " + range.getStartOffset() + "-"
+                        + range.getEndOffset())
+                .toList();
     }
 
     static void assertRefused(String part, Runnable call) {

@@ -43,7 +43,6 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.security.CapturedTrail;
 import io.weirlog.storage.v1.CheckpointRecord;
-import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.LeaveRequest;
 import io.weirlog.v1.RestoreState;
@@ -324,7 +323,11 @@ class RestoreTest {
                 var second = start(setup("second").with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
             assertRefused("no backup 'nope'", () -> restore(first.client(), RestoreOptions.cluster("nope")));
             assertTrue(restore(first.client(), orders).notes().getFirst().contains("a checkpoint is skipped"));
-            assertProblem("cannot be read", restore(second.client(), RestoreOptions.cluster(backup.name())));
+            assertEquals(
+                    List.of(),
+                    restore(second.client(), RestoreOptions.cluster(backup.name()))
+                            .problems());
+            assertEquals(5, records(second.client(), "lost").size());
             write(first.client(), "orders", 0, 1);
             write(second.client(), "orders", 0, 2);
             scene.awaitBackup(second.client(), "orders");
@@ -351,22 +354,27 @@ class RestoreTest {
 
     @Test
     void aRepeatedRestoreKeepsOffsetsWithinTheTopicAlthoughTheBackupHasGrown() throws Exception {
-        try (var old = start(setup("old"));
-                var node = start(setup("new"))) {
-            var options = RestoreOptions.cluster(scene.backupOf(old.client()).name());
+        BackupFolder backup;
+        try (var old = start(setup("old"))) {
+            backup = scene.backupOf(old.client());
             old.create("orders", 1, TIERED);
             write(old.client(), "orders", 0, 5);
             scene.awaitBackup(old.client(), "orders");
-            restore(node.client(), options);
-            // An interrupted restore leaves the topic like this.
-            node.admin()
-                    .alterTopic(AlterTopicRequest.newBuilder()
-                            .setName("orders")
-                            .putSetConfigs("importing", "true")
-                            .build());
-            write(old.client(), "orders", 0, 5);
-            commit(old.client(), "orders", 9);
-            scene.awaitBackup(old.client(), "orders");
+        }
+        try (var node = start(setup("new"))) {
+            var options = RestoreOptions.cluster(backup.name());
+            var object = scene.files("", ".records").getFirst();
+            var aside = Files.move(object, folder.resolve("aside"));
+            assertProblem("cannot be read", restore(node.client(), options));
+            Files.move(aside, object);
+            try (var old = start(setup("old"))) {
+                write(old.client(), "orders", 0, 5);
+                commit(old.client(), "orders", 9);
+                scene.awaitBackup(old.client(), "orders");
+            }
+            for (var key : backup.checkpoints().reversed().stream().skip(1).toList()) {
+                backup.store().delete(key.text());
+            }
 
             assertEquals(
                     5,
@@ -434,7 +442,12 @@ class RestoreTest {
         }
         var seen = new ArrayList<String>();
         ArchivedBatches.readTopic(
-                backup.store(), "", "orders", Optional.empty(), _ -> {}, new ArchivedBatches.Visitor() {
+                backup.store(),
+                new ArchivedBatches.Point("", Optional.empty()),
+                "orders",
+                Optional.empty(),
+                _ -> {},
+                new ArchivedBatches.Visitor() {
                     @Override
                     public void visit(int partition, RecordBatch batch, long startOffset) {
                         seen.add(partition + "@" + batch.baseOffset());
@@ -461,7 +474,7 @@ class RestoreTest {
     }
 
     @Test
-    void aGroupRepeatsTheLastUploadIntervalAndNeverBeginsAfterTheEnd() throws Exception {
+    void aGroupRepeatsTheWorkSinceTheLastUpload() throws Exception {
         String backup;
         try (var old = start(setup("old"))) {
             backup = scene.backupOf(old.client()).name();
@@ -473,6 +486,7 @@ class RestoreTest {
         }
         try (var old = start(setup("old").with(ConfigKeys.ARCHIVE_INTERVAL_MS, "3600000"))) {
             commit(old.client(), "input", 2);
+            commit(old.client(), "output", 10);
             await(() -> old.client().groups().list().missing().isEmpty());
             scene.awaitBackup(old.client());
             write(old.client(), "output", 0, 5);
@@ -486,6 +500,20 @@ class RestoreTest {
                     restore(node.client(), RestoreOptions.cluster(backup)).problems());
             assertEquals(
                     List.of(2L, 10L), List.of(committed(node.client(), "input"), committed(node.client(), "output")));
+        }
+        // Version 0.3.0 wrote no ends.
+        var former = new BackupFolder(new StoreLocation.Folder(scene.root()).open(), backup);
+        for (var key : former.checkpoints()) {
+            var read = former.read(key, _ -> {}).orElseThrow();
+            var plain = new Checkpoint(key, read.body().toBuilder().clearEnds().build(), read.readers());
+            former.store().put(key.text(), ObjectStore.Body.of(plain.encode()));
+        }
+        try (var node = start(setup("newer"))) {
+            assertTrue(restore(node.client(), RestoreOptions.cluster(backup))
+                    .notes()
+                    .toString()
+                    .contains("one upload interval"));
+            assertEquals(2, committed(node.client(), "input"));
         }
     }
 }

@@ -1,0 +1,61 @@
+package io.weirlog.cli.archive;
+
+import io.weirlog.cli.support.ClientCommand;
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.TextTable;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.restore.CheckpointList;
+import io.weirlog.v1.BackupCheckpoint;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "checkpoints",
+        description = {
+            "List the times to which a backup can be restored.",
+            "With --archive it reads the store, and needs no cluster."
+        })
+final class ArchiveCheckpointsCommand extends ClientCommand {
+    @Option(names = "--from", paramLabel = "BACKUP", description = "Another cluster's id, or the name of its backup.")
+    private Optional<String> backup = Optional.empty();
+
+    @Mixin
+    private final StoreOptions store = new StoreOptions();
+
+    @Override
+    public Integer call() throws CommandFailed, IOException {
+        var checkpoints = checkpoints();
+        var table = new TextTable("CHECKPOINT", "FOLLOWED BY");
+        checkpoints.forEach(one ->
+                table.row(ProtoTimes.instant(one.getTime()), one.getReason().isEmpty() ? "-" : one.getReason()));
+        print(
+                () -> checkpoints.isEmpty() ? "no checkpoint yet" : table.toString(),
+                () -> Json.object("checkpoints", Json.array(checkpoints, checkpoint -> {
+                    var one = Json.object(
+                            "time", ProtoTimes.instant(checkpoint.getTime()).toString());
+                    one.addProperty("followed_by", checkpoint.getReason().isEmpty() ? null : checkpoint.getReason());
+                    return one;
+                })));
+        return ExitCode.OK;
+    }
+
+    private List<BackupCheckpoint> checkpoints() throws CommandFailed, IOException {
+        if (!store.hasUrl()) {
+            try (var client = bootstrap.client()) {
+                return client.backups().checkpoints(backup);
+            }
+        }
+        try (var opened = store.open()) {
+            return CheckpointList.of(opened, backup.orElse(""));
+        } catch (ProblemException e) {
+            throw new CommandFailed(e.problem().getMessage(), e);
+        }
+    }
+}

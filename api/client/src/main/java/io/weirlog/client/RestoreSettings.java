@@ -1,0 +1,32 @@
+package io.weirlog.client;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/// Says how [Backups#restore] works. Everything but [#DEFAULT] needs feature level 4.
+///
+/// @param time chooses the last checkpoint up to then, also for a topic that still exists
+/// @param configs replace those of each restored topic
+/// @param acceptLoss whether a topic is restored without the records of missing and damaged objects
+/// @param skipReading whether the objects are only listed, which misses damage inside them
+public record RestoreSettings(
+        Optional<Instant> time, Map<String, String> configs, boolean acceptLoss, boolean skipReading) {
+    public static final RestoreSettings DEFAULT = new RestoreSettings(Optional.empty(), Map.of(), false, false);
+
+    public RestoreSettings {
+        configs = Map.copyOf(configs);
+    }
+
+    public RestoreSettings at(Instant chosen) {
+        return new RestoreSettings(Optional.of(chosen), configs, acceptLoss, skipReading);
+    }
+
+    public RestoreSettings withConfigs(Map<String, String> overrides) {
+        return new RestoreSettings(time, overrides, acceptLoss, skipReading);
+    }
+
+    public RestoreSettings acceptingLoss() {
+        return new RestoreSettings(time, configs, true, skipReading);
+    }
+}

@@ -1,0 +1,88 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.RestoreStep;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AlterSettingsRequest;
+import io.weirlog.v1.SettingsServiceGrpc;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+
+/// Adds the [MissingEntries] of a whole backup. From feature level 4 on, the command that adds an entry also records
+/// it.
+record EntryRestore(ClusterCalls calls, RestoreSource source, MetadataImage cluster, MissingEntries entries) {
+    private static final int FINGERPRINTS_PER_COMMAND = 10_000;
+
+    static EntryRestore of(ClusterCalls calls, RestoreSource source, MetadataImage cluster) {
+        var progress = cluster.state().archives().restores().of(source.backup().name());
+        return new EntryRestore(calls, source, cluster, new MissingEntries(source.image(), cluster, progress));
+    }
+
+    /// A failure here ends the restore, because a missing rule that denies would expose records.
+    void restoreRights() {
+        if (source.repeated(cluster).isEmpty()) {
+            record(new RestoreStep.Begun(source.backup().name(), source.checkpointMillis()));
+        }
+        entries.present().stream()
+                .gather(Gatherers.windowFixed(FINGERPRINTS_PER_COMMAND))
+                .forEach(some -> record(step(some, false)));
+        entries.rights().forEach(this::add);
+    }
+
+    /// Returns the failures, which a repetition tries again.
+    List<String> restoreLimits() {
+        var failures = new ArrayList<String>();
+        entries.quotas().forEach(quota -> attempt("a quota", () -> add(quota), failures));
+        if (!entries.settings().isEmpty()) {
+            attempt("the settings " + entries.settings(), this::restoreSettings, failures);
+        }
+        if (failures.isEmpty()
+                && source.repeated(cluster)
+                        .filter(ClusterRestore::hasAllEntries)
+                        .isEmpty()) {
+            record(step(List.of(), true));
+        }
+        return failures;
+    }
+
+    private void restoreSettings() {
+        calls.call(
+                SettingsServiceGrpc.getAlterSettingsMethod(),
+                AlterSettingsRequest.newBuilder().putAllSet(entries.settings()).build());
+        record(step(entries.settingFingerprints(), false));
+    }
+
+    private static void attempt(String subject, Runnable step, List<String> failures) {
+        try {
+            step.run();
+        } catch (ProblemException e) {
+            failures.add(subject + " cannot be restored: " + e.getMessage());
+        }
+    }
+
+    private void add(MissingEntries.Change change) {
+        calls.propose(
+                isRecorded()
+                        ? ClusterCalls.recording(step(change.fingerprints(), false), Optional.of(change.request()))
+                        : new MetadataCommand.AlterAccess(ClusterCalls.requestId(), change.request()));
+    }
+
+    private void record(RestoreStep step) {
+        if (isRecorded()) {
+            calls.propose(ClusterCalls.recording(step, Optional.empty()));
+        }
+    }
+
+    private RestoreStep step(List<Long> fingerprints, boolean last) {
+        return new RestoreStep.Entries(source.backup().name(), fingerprints, last);
+    }
+
+    private boolean isRecorded() {
+        return cluster.state().has(Feature.RECORDED_RESTORES);
+    }
+}

@@ -1,0 +1,194 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.FeatureGate;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.TopicNames;
+import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.RestoreRequest;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The checkpoint and the topics that a request names. Finding them only reads the store.
+///
+/// @param keys of the backup's checkpoints, up to the chosen one
+/// @param checkpoint absent for a deleted topic of a cluster without checkpoints
+/// @param image the checkpoint's metadata; the current ones for a deleted topic of this cluster
+/// @param laggingEnds of the partitions that had more records than the archive
+record RestoreSource(
+        RestoreRequest request,
+        BackupFolder backup,
+        boolean isOwn,
+        List<CheckpointKey> keys,
+        Optional<Checkpoint> checkpoint,
+        MetadataImage image,
+        Map<TopicPartition, Long> laggingEnds) {
+    private static final long YEAR_10000_SECONDS = 253_402_300_800L;
+
+    static RestoreSource find(
+            BackupFolder backup, MetadataImage cluster, RestoreRequest request, Consumer<String> notes)
+            throws IOException {
+        boolean own = cluster.archivePrefix().equals(Optional.of(backup.name()));
+        validate(request, own, cluster);
+        var keys = backup.checkpoints();
+        if (own && !request.hasAt()) {
+            return new RestoreSource(request, backup, true, keys, backup.newest(keys, notes), cluster, Map.of());
+        }
+        var candidates = keys;
+        var begun = begunAt(backup, cluster, request).filter(_ -> !request.hasAt());
+        if (begun.isPresent() && keys.stream().anyMatch(key -> key.millis() == begun.get())) {
+            candidates =
+                    keys.stream().filter(key -> key.millis() <= begun.get()).toList();
+        } else if (begun.isPresent()) {
+            notes.accept("the checkpoint of " + Instant.ofEpochMilli(begun.get())
+                    + " is gone, so the restore continues with the newest");
+        }
+        var chosen = choose(backup, candidates, at(request), notes);
+        return new RestoreSource(
+                request,
+                backup,
+                own,
+                keys.subList(0, keys.indexOf(chosen.key()) + 1),
+                Optional.of(chosen),
+                chosen.image(),
+                PartitionEnds.byPartition(chosen.body().getEnds().getLaggingList()));
+    }
+
+    /// Returns the last sound checkpoint that is not after `at`.
+    static Checkpoint choose(
+            BackupFolder backup, List<CheckpointKey> keys, Optional<Instant> at, Consumer<String> notes)
+            throws IOException {
+        var early = keys.stream()
+                .filter(key -> at.isEmpty() || !key.time().isAfter(at.get()))
+                .toList();
+        var chosen = backup.newest(early, notes);
+        if (chosen.isEmpty() && early.size() < keys.size()) {
+            throw RestoreProblems.refused(
+                    "the backup " + backup.name() + " has no sound checkpoint up to " + at.orElseThrow()
+                            + ": the next one is of " + keys.get(early.size()).time());
+        }
+        return chosen.orElseThrow(backup::withoutCheckpoint);
+    }
+
+    private static Optional<Long> begunAt(BackupFolder backup, MetadataImage cluster, RestoreRequest request) {
+        return request.getTopic().isEmpty()
+                ? cluster.state().archives().restores().of(backup.name()).map(ClusterRestore::checkpointMillis)
+                : cluster.topic(targetName(request))
+                        .flatMap(topic -> origin(topic, backup, request))
+                        .map(TopicOrigin::checkpointMillis);
+    }
+
+    private static Optional<TopicOrigin> origin(TopicImage topic, BackupFolder backup, RestoreRequest request) {
+        return BackupTopics.origin(topic)
+                .filter(origin -> origin.backup().equals(backup.name())
+                        && List.of(origin.sourceName(), origin.source().toString())
+                                .contains(request.getTopic()));
+    }
+
+    private static String targetName(RestoreRequest request) {
+        return request.getNewName().isEmpty() ? request.getTopic() : request.getNewName();
+    }
+
+    private static Optional<Instant> at(RestoreRequest request) {
+        return request.hasAt() ? Optional.of(ProtoTimes.instant(request.getAt())) : Optional.empty();
+    }
+
+    private static void validate(RestoreRequest request, boolean own, MetadataImage cluster) {
+        if (request.getTopic().isEmpty() && own) {
+            throw ProblemException.invalid(
+                    "a restore needs a deleted topic, a topic and a time, or the backup of another cluster");
+        }
+        if (request.getTopic().isEmpty() && !request.getNewName().isEmpty()) {
+            throw ProblemException.invalid("a new name needs a topic");
+        }
+        if (InternalTopics.isReserved(request.getNewName())) {
+            throw new ProblemException(ServerProblems.internalTopic(request.getNewName()));
+        }
+        if (!request.getNewName().isEmpty()) {
+            ProblemException.throwIfPresent(
+                    TopicNames.problem(request.getNewName()).map(ServerProblems::invalidRequest));
+        }
+        if (request.getAt().getSeconds() < 0 || request.getAt().getSeconds() >= YEAR_10000_SECONDS) {
+            throw ProblemException.invalid("the time must lie in the years from 1970 to 9999");
+        }
+        for (var key :
+                List.of(TopicConfigs.IMPORTING, TopicConfigs.REMOTE_STORAGE_ENABLE, TopicConfigs.CLEANUP_POLICY)) {
+            if (request.containsConfigs(key)) {
+                throw ProblemException.invalid("a restore cannot change " + key);
+            }
+        }
+        if (request.hasAt() || request.getConfigsCount() > 0 || request.getAcceptLoss() || request.getSkipReading()) {
+            FeatureGate.refusal(cluster.state().featureLevel(), Feature.RECORDED_RESTORES)
+                    .ifPresent(ClusterCalls::requireAccepted);
+        }
+    }
+
+    boolean isWhole() {
+        return request.getTopic().isEmpty();
+    }
+
+    /// Returns whether a deleted topic comes back as the metadata keep it, rather than from a checkpoint.
+    boolean undeletes() {
+        return isOwn && !request.hasAt();
+    }
+
+    long checkpointMillis() {
+        return checkpoint.map(chosen -> chosen.key().millis()).orElse(0L);
+    }
+
+    /// Returns whether this request repeats a restore from the checkpoint of that time, which may be gone since.
+    boolean repeats(long millis) {
+        return at(request)
+                .map(at -> checkpointMillis() <= millis && millis <= at.toEpochMilli())
+                .orElse(true);
+    }
+
+    /// Returns the restore of the whole backup that this request repeats.
+    Optional<ClusterRestore> repeated(MetadataImage cluster) {
+        return cluster.state()
+                .archives()
+                .restores()
+                .of(backup.name())
+                .filter(known -> isWhole() && repeats(known.checkpointMillis()));
+    }
+
+    List<TopicImage> topics() {
+        if (isWhole()) {
+            return image.topics().stream()
+                    .filter(topic -> !InternalTopics.isReserved(topic.name()))
+                    .toList();
+        }
+        return List.of(undeletes() ? deleted() : BackupTopics.require(image, request.getTopic()));
+    }
+
+    /// A restored topic takes over the heads of the deleted one, so a repeated restore finds only the former.
+    private TopicImage deleted() {
+        var heir = image.topic(targetName(request))
+                .or(() -> image.topics().stream()
+                        .filter(topic -> request.getNewName().isEmpty()
+                                && topic.archive().id().toString().equals(request.getTopic()))
+                        .findFirst())
+                .filter(topic -> BackupTopics.origin(topic).isPresent()
+                        ? origin(topic, backup, request).isPresent()
+                        : !topic.archive().id().equals(topic.id()));
+        return heir.filter(topic -> !BackupTopics.isFinished(topic))
+                .or(() -> BackupTopics.findDeleted(image, request.getTopic()))
+                .or(() -> heir)
+                .orElseThrow(
+                        () -> BackupTopics.unknown(
+                                request.getTopic(),
+                                "the archive has no deleted topic '%s': it keeps those with remote.storage.enable=true, for archive.keep.ms"));
+    }
+}

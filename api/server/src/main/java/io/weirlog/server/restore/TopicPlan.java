@@ -1,0 +1,200 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.NewTopic;
+import io.weirlog.metadata.command.RestoreStep;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.DeletedArchive;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TopicOrigin;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Decides what the restore of one topic does. It makes no calls.
+///
+/// @param source the topic in the backup; the restored topic itself if that has taken over a deleted one's heads
+/// @param existing the topic that has the name already
+record TopicPlan(
+        RestoreSource from,
+        MetadataImage cluster,
+        TopicImage source,
+        String name,
+        Optional<TopicImage> existing,
+        TopicId id) {
+    /// The old cluster went on after its last checkpoint. Its clients may know later epochs and producer ids.
+    private static final int EPOCH_GAP = 100_000;
+
+    private static final long PRODUCER_ID_GAP = 1L << 32;
+
+    static TopicPlan of(RestoreSource from, MetadataImage cluster, TopicImage source) {
+        var name = from.request().getNewName().isEmpty()
+                ? source.name()
+                : from.request().getNewName();
+        var existing = cluster.topic(name);
+        return new TopicPlan(
+                from,
+                cluster,
+                source,
+                name,
+                existing,
+                existing.map(TopicImage::id).orElseGet(() -> BackupTopics.newId(source.id())));
+    }
+
+    boolean isRecorded() {
+        return cluster.state().has(Feature.RECORDED_RESTORES);
+    }
+
+    private boolean hasBegun() {
+        return existing.filter(topic ->
+                        (from.undeletes() && id.equals(source.id())) || BackupTopics.isRestoredFrom(topic, source.id()))
+                .isPresent();
+    }
+
+    Optional<TopicOrigin> origin() {
+        return existing.filter(_ -> hasBegun()).flatMap(BackupTopics::origin);
+    }
+
+    /// Returns whether the restore of a whole backup has finished this topic before, and it was deleted since.
+    boolean wasDeleted() {
+        return from.isWhole()
+                && !hasBegun()
+                && (from.repeated(cluster)
+                                .filter(known -> known.deletedTopics()
+                                        .contains(source.id().value()))
+                                .isPresent()
+                        || deletedSuccessor()
+                                .filter(topic -> topic.name().equals(name)
+                                        && topic.archive().origin().isEmpty())
+                                .isPresent());
+    }
+
+    /// Returns a deleted topic that continued the same source, and so may have more records.
+    Optional<TopicImage> deletedSuccessor() {
+        return cluster.state().archives().deleted().stream()
+                .map(DeletedArchive::topic)
+                .filter(topic -> !from.isOwn()
+                        && topic.archive().id().equals(source.archive().id())
+                        && BackupTopics.isFinished(topic))
+                .findFirst();
+    }
+
+    Optional<String> conflict() {
+        if (existing.isPresent() && !hasBegun()) {
+            return Optional.of(
+                    id.equals(source.id())
+                            ? "the topic still exists: restore it under a new name"
+                            : "another topic has this name: delete it, or restore under a new name");
+        }
+        if (!isRecorded() && deletedSuccessor().isPresent()) {
+            return Optional.of("a deleted topic has continued this one: restore that, or raise the feature level to 4");
+        }
+        return origin().filter(origin -> !from.repeats(origin.checkpointMillis()))
+                .map(origin ->
+                        "it was restored from the checkpoint of " + Instant.ofEpochMilli(origin.checkpointMillis())
+                                + ": give that time, delete the topic, or restore under a new name");
+    }
+
+    boolean isCopied() {
+        return TopicConfigs.effective(source.configs()).isCompacted();
+    }
+
+    /// Returns whether the original was itself the target of an unfinished copy.
+    boolean staysClosed() {
+        return !id.equals(source.id()) && BackupTopics.isImporting(source);
+    }
+
+    /// Below feature level 4 no range can be given up, so a tiered topic opens with its damage.
+    boolean acceptsLoss() {
+        return from.request().getAcceptLoss() || (!isRecorded() && !isCopied());
+    }
+
+    int replicationFactor() {
+        long brokers = cluster.brokers().stream()
+                .filter(broker -> cluster.state().acceptsReplicas(broker.id()))
+                .count();
+        return existing.map(TopicImage::replicationFactor).orElse(Math.clamp(brokers, 1, source.replicationFactor()));
+    }
+
+    int partitions() {
+        return existing.orElse(source).partitions().size();
+    }
+
+    /// An unfinished topic keeps the heads of its creation, even if the backup has grown since.
+    Map<Integer, ArchiveHead> heads() {
+        return isCopied()
+                ? origin().map(TopicOrigin::heads).orElse(source.archive().heads())
+                : existing.orElse(source).archive().heads();
+    }
+
+    Map<String, String> configs() {
+        var configs = new TreeMap<>(existing.orElse(source).configs());
+        if (!name.equals(source.name())) {
+            configs.remove(TopicConfigs.RETENTION_QUEUE);
+        }
+        configs.putAll(from.request().getConfigsMap());
+        configs.put(TopicConfigs.IMPORTING, "true");
+        return configs;
+    }
+
+    /// Returns the command that creates the topic, or that gives an unfinished one the request's configs.
+    Optional<MetadataCommand> preparation() {
+        var overrides = from.request().getConfigsMap();
+        if (existing.isEmpty()) {
+            return Optional.of(new MetadataCommand.AlterArchive(ClusterCalls.requestId(), creation()));
+        }
+        return overrides.isEmpty() ? Optional.empty() : Optional.of(alteration(overrides, Set.of()));
+    }
+
+    private ArchiveRequest creation() {
+        var topic = new NewTopic(name, id, partitions(), replicationFactor(), configs());
+        if (from.undeletes() && !isCopied()) {
+            return new ArchiveRequest.UndeleteTopic(topic, source.id());
+        }
+        var continued = isCopied() ? Map.<Integer, ArchiveHead>of() : heads();
+        int lastEpoch = source.partitions().stream()
+                .mapToInt(one -> one.leaderEpoch().value())
+                .max()
+                .orElseThrow();
+        // A copy names no object of its source's ancestors.
+        var folders = isCopied() ? List.of(source.archive().id()) : BackupTopics.folders(source);
+        var origin = new TopicOrigin(
+                from.backup().name(),
+                from.checkpointMillis(),
+                source.id(),
+                source.name(),
+                isCopied() ? heads() : Map.of(),
+                heads().isEmpty() ? List.of() : folders,
+                false);
+        return new ArchiveRequest.RestoreTopic(
+                topic,
+                continued.isEmpty() ? id : source.archive().id(),
+                continued,
+                new LeaderEpoch(Math.addExact(lastEpoch, EPOCH_GAP)),
+                from.isOwn() ? 0 : from.image().state().nextProducerId() + PRODUCER_ID_GAP,
+                Optional.of(origin).filter(_ -> isRecorded()));
+    }
+
+    /// Returns the command that finishes the topic.
+    Optional<MetadataCommand> completion() {
+        if (!staysClosed()) {
+            return Optional.of(alteration(Map.of(), Set.of(TopicConfigs.IMPORTING)));
+        }
+        return Optional.of(ClusterCalls.recording(new RestoreStep.TopicFinished(id), Optional.empty()))
+                .filter(_ -> isRecorded());
+    }
+
+    private MetadataCommand alteration(Map<String, String> set, Set<String> removed) {
+        return new MetadataCommand.AlterTopicConfigs(ClusterCalls.requestId(), new TopicRef.ById(id), set, removed);
+    }
+}

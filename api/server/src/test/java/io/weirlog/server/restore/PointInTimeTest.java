@@ -1,0 +1,126 @@
+package io.weirlog.server.restore;
+
+import static io.weirlog.server.restore.RestoreScene.TIERED;
+import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
+import static io.weirlog.server.restore.RestoreScene.assertProblem;
+import static io.weirlog.server.restore.RestoreScene.assertRefused;
+import static io.weirlog.server.restore.RestoreScene.missing;
+import static io.weirlog.server.restore.RestoreScene.records;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.RestoreReport;
+import io.weirlog.client.RestoreSettings;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.AlterTopicRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.RestoreState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+@Timeout(120)
+class PointInTimeTest {
+    private final RestoreScene scene;
+
+    PointInTimeTest(@TempDir Path folder) throws IOException {
+        scene = new RestoreScene(Files.createDirectory(folder.resolve("store")));
+    }
+
+    private static RestoreReport restoreWith(WeirlogClient client, RestoreOptions options, RestoreSettings settings) {
+        return client.backups().restore(options, settings, TIMEOUT, _ -> {});
+    }
+
+    private static void configure(TestNode node, String topic, String key, String value) {
+        node.admin()
+                .alterTopic(AlterTopicRequest.newBuilder()
+                        .setName(topic)
+                        .putSetConfigs(key, value)
+                        .build());
+    }
+
+    @Test
+    void aRetentionThatWasLoweredByMistakeIsUndoneAndSweepsSpareTheCopy() throws Exception {
+        var copy = RestoreOptions.copyOf("orders", "former");
+        try (var node = scene.startNode("one")) {
+            var client = node.client();
+            node.create("orders", 1, TIERED);
+            configure(node, "orders", "local.retention.bytes", "0");
+            scene.archive(node, "orders", 100);
+            configure(node, "orders", "retention.ms", "1");
+            await(() -> node.fetch("orders", 0, 0).getProblem().getReason()
+                    == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
+            configure(node, "orders", "retention.ms", "-1");
+            scene.archive(node, "orders", 1);
+            scene.awaitBackup(client);
+            var landmark = client.backups().checkpoints(Optional.empty()).stream()
+                    .filter(one -> one.getReason().contains("orders"))
+                    .findFirst()
+                    .orElseThrow();
+            var before = RestoreSettings.DEFAULT.at(ProtoTimes.instant(landmark.getTime()));
+
+            assertRefused("no sound checkpoint up to 1970", () -> restoreWith(client, copy, before.at(Instant.EPOCH)));
+            assertProblem("still exists", restoreWith(client, RestoreOptions.deletedTopic("orders"), before));
+            assertEquals(List.of(), restoreWith(client, copy, before).problems());
+            assertEquals(
+                    RestoreState.RESTORE_STATE_RESTORED_BEFORE,
+                    restoreWith(client, copy, before).topics().getFirst().getState());
+            assertProblem("was restored from the checkpoint", restoreWith(client, copy, before.at(Instant.now())));
+            scene.archive(node, "former", 2);
+            assertEquals(1, records(client, "orders").size());
+        }
+        try (var node = scene.startNode("one", setup -> setup.with(ConfigKeys.ARCHIVE_KEEP_MS, "200"))) {
+            var source = node.client().admin().describeTopic("orders").id().toString();
+            node.client().admin().deleteTopic("orders");
+            await(
+                    "a sweep of the original",
+                    () -> scene.files(source, ".manifest").isEmpty()
+                            && scene.files(source, ".records").size() <= 1);
+            assertEquals(1, scene.files(source, ".records").size());
+            assertEquals(102, records(node.client(), "former").size());
+            node.client().admin().deleteTopic("former");
+            await("a sweep of the copy", () -> scene.files("", ".records").isEmpty());
+        }
+    }
+
+    @Test
+    void aClusterThatWasLostForLongerThanItsRetentionKeepsItsRecords() throws Exception {
+        RestoreOptions options;
+        try (var old = scene.startNode("old")) {
+            old.create("orders", 1, Map.of("remote.storage.enable", "true", "retention.ms", "5000"));
+            scene.archive(old, "orders", 100);
+            options = RestoreOptions.cluster(scene.backupOf(old.client()).name());
+        }
+        try (var node = scene.startNode("new")) {
+            var client = node.client();
+            await(() -> missing(client.backups().plan(options, TIMEOUT)).equals(List.of("EXPIRED 0-100")));
+            assertProblem(
+                    "retention.ms",
+                    restoreWith(client, options, RestoreSettings.DEFAULT.withConfigs(Map.of("retention.ms", "soon"))));
+            assertRefused(
+                    "cannot change",
+                    () -> restoreWith(
+                            client, options, RestoreSettings.DEFAULT.withConfigs(Map.of("importing", "false"))));
+
+            assertEquals(
+                    List.of(),
+                    missing(restoreWith(
+                            client, options, RestoreSettings.DEFAULT.withConfigs(Map.of("retention.ms", "-1")))));
+            scene.archive(node, "orders", 1);
+            assertEquals(101, records(client, "orders").size());
+        }
+    }
+}
