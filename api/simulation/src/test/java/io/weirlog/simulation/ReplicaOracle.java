@@ -127,7 +127,8 @@ final class ReplicaOracle {
                         copy,
                         message);
             }
-            case PartitionView.Opening _, PartitionView.Closed _ -> {}
+            // A leader can commit, and close its log for a move to another disk, in one event.
+            case PartitionView.Opening _, PartitionView.Closed _ -> noteSilence(copy, former);
         }
     }
 
