@@ -87,6 +87,8 @@ final class UnaryCalls {
                         throw failure;
                     }
                 } else {
+                    // One stopped broker is tried again between the slow ones, and must not count for them.
+                    unreached = 0;
                     if (isSilence(failure.problem())) {
                         connections.lookElsewhere(address);
                         if (attemptNanos < remainingNanos) {

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -152,6 +153,32 @@ class OtherBrokersTest {
             assertEquals(2, asked.get());
         } finally {
             busy.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aStoppedBrokerDoesNotEndTheWaitForASlowOne() throws Exception {
+        var asked = new AtomicInteger();
+        var slow = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {
+                    @Override
+                    public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> response) {
+                        if (asked.incrementAndGet() > 1) {
+                            response.onNext(DrainBrokerResponse.getDefaultInstance());
+                            response.onCompleted();
+                        }
+                    }
+                })
+                .build()
+                .start();
+        var stopped = first.address();
+        first.close();
+        try (var client = WeirlogClient.connect(stopped, "127.0.0.1:" + slow.getPort())) {
+            client.admin().drainBroker(new BrokerId(1));
+            assertTrue(asked.get() >= 2);
+        } finally {
+            slow.shutdownNow();
         }
     }
 
