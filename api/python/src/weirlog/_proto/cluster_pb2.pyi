@@ -99,12 +99,14 @@ class Broker(_message.Message):
     def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ..., rack: _Optional[str] = ..., console_url: _Optional[str] = ..., fenced: bool = ..., draining: bool = ..., broker_epoch: _Optional[int] = ..., internal_address: _Optional[str] = ..., led_partitions: _Optional[int] = ..., replicas: _Optional[int] = ..., feature_level_min: _Optional[int] = ..., feature_level_max: _Optional[int] = ..., version: _Optional[str] = ..., cordoned: bool = ...) -> None: ...
 
 class BrokerArchiveStatus(_message.Message):
-    __slots__ = ["at_risk_records", "broker_id", "cache_bytes", "checkpoint_age", "checkpoint_overdue", "folder_taken", "led_partitions", "longer_keep", "problem", "problem_time", "url"]
+    __slots__ = ["at_risk_records", "broker_id", "cache_bytes", "checkpoint_age", "checkpoint_overdue", "download_problem", "download_records", "folder_taken", "led_partitions", "longer_keep", "problem", "problem_time", "url"]
     AT_RISK_RECORDS_FIELD_NUMBER: _ClassVar[int]
     BROKER_ID_FIELD_NUMBER: _ClassVar[int]
     CACHE_BYTES_FIELD_NUMBER: _ClassVar[int]
     CHECKPOINT_AGE_FIELD_NUMBER: _ClassVar[int]
     CHECKPOINT_OVERDUE_FIELD_NUMBER: _ClassVar[int]
+    DOWNLOAD_PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    DOWNLOAD_RECORDS_FIELD_NUMBER: _ClassVar[int]
     FOLDER_TAKEN_FIELD_NUMBER: _ClassVar[int]
     LED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     LONGER_KEEP_FIELD_NUMBER: _ClassVar[int]
@@ -116,13 +118,15 @@ class BrokerArchiveStatus(_message.Message):
     cache_bytes: int
     checkpoint_age: _duration_pb2.Duration
     checkpoint_overdue: bool
+    download_problem: str
+    download_records: int
     folder_taken: bool
     led_partitions: int
     longer_keep: _duration_pb2.Duration
     problem: str
     problem_time: _timestamp_pb2.Timestamp
     url: str
-    def __init__(self, broker_id: _Optional[int] = ..., url: _Optional[str] = ..., problem: _Optional[str] = ..., problem_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., folder_taken: bool = ..., longer_keep: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_overdue: bool = ..., cache_bytes: _Optional[int] = ..., led_partitions: _Optional[int] = ..., at_risk_records: _Optional[int] = ...) -> None: ...
+    def __init__(self, broker_id: _Optional[int] = ..., url: _Optional[str] = ..., problem: _Optional[str] = ..., problem_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., folder_taken: bool = ..., longer_keep: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., checkpoint_overdue: bool = ..., cache_bytes: _Optional[int] = ..., led_partitions: _Optional[int] = ..., at_risk_records: _Optional[int] = ..., download_records: _Optional[int] = ..., download_problem: _Optional[str] = ...) -> None: ...
 
 class BrokerScrub(_message.Message):
     __slots__ = ["broker_id", "damage", "damage_total", "read_bytes", "replicas_left", "unread_partitions"]

@@ -8,11 +8,15 @@ import java.util.OptionalLong;
 /// @param bytes `local.retention.bytes`; empty: unlimited
 public record LocalRetention(OptionalLong millis, OptionalLong bytes) {
     private static final int SEGMENT_BYTES_MIN = 1 << 20;
-    /// A new replica copies up to one segment of archived records.
+    /// An interrupted download from the archive repeats up to one segment.
     private static final int SEGMENT_BYTES_MAX = 128 << 20;
 
     private static final int SEGMENTS_KEPT = 4;
     private static final int SEGMENTS_BEFORE_GROWTH = 128;
+
+    boolean keeps(long timeMillis, long nowMillis) {
+        return millis.isEmpty() || timeMillis < 0 || nowMillis - timeMillis <= millis.getAsLong();
+    }
 
     /// Only whole segments are deleted, so they must be well below the limit. They grow with a log that waits for
     /// the store, which would otherwise have a thousand segments for each gigabyte.

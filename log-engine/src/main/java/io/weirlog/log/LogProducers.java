@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /// The producers of one log: the table, kept in step with the log, and how it is found again (P2). By the owner.
 ///
@@ -112,6 +114,37 @@ final class LogProducers {
         }
         var base = parts.isEmpty() ? end : parts.getFirst().segment().baseOffset();
         return tableAt(snapshots, parts, base, end);
+    }
+
+    /// Writes the snapshots at both ends of a segment that is about to precede the log. The earlier one is derived
+    /// from the later one, so that a replay from there forgets no producer (P2).
+    ///
+    /// @param spanning the aborted transactions that are open at `base`
+    void snapshotFront(LogView view, long base, List<AbortedTransaction> spanning) throws IOException {
+        var end = view.segment(0).baseOffset();
+        var later = tableAt(view, end);
+        var earlier = new TreeMap<Long, ProducerTable.Entry>();
+        for (var producer : later.entries()) {
+            (producer.last().filter(last -> last.lastOffset() >= base).isPresent()
+                            ? StartingProducers.before(producer, base)
+                            : Optional.of(producer.withoutTransaction()))
+                    .ifPresent(entry -> earlier.put(entry.producerId(), entry));
+        }
+        for (var aborted : spanning) {
+            var known = Optional.ofNullable(earlier.get(aborted.producerId()));
+            earlier.put(
+                    aborted.producerId(),
+                    new ProducerTable.Entry(
+                            aborted.producerId(),
+                            known.map(ProducerTable.Entry::epoch).orElse((short) 0),
+                            known.flatMap(ProducerTable.Entry::last),
+                            0,
+                            OptionalInt.empty(),
+                            OptionalLong.of(aborted.firstOffset())));
+        }
+        snapshots.removeBefore(end);
+        snapshots.write(end, later);
+        snapshots.write(base, ProducerTable.of(List.copyOf(earlier.values())));
     }
 
     /// Replaces a segment's damaged transaction index.

@@ -61,15 +61,19 @@ final class LogRetention {
             }
             var view = state.view();
             repairIndexes(view);
+            // An old segment stays while the younger ones before it are being downloaded.
+            var time = tier.missingOffsets(nowMillis) > 0 && tier.keepsOldest(nowMillis) ? 0 : trustedNow;
             var expired = expiredSegments(
-                    new RetentionPolicy(context.config()),
-                    view,
-                    nowMillis,
-                    trustedNow,
-                    deletableEnd(view, highWatermark));
+                    new RetentionPolicy(context.config()), view, nowMillis, time, deletableEnd(view, highWatermark));
             if (expired == view.segmentCount()) {
                 appender.roll();
                 expired = state.view().segmentCount() - 1;
+            }
+            if (expired > 0 && context.config().localRetention().isPresent()) {
+                tier.settle(
+                        state.view().segment(expired).baseOffset(),
+                        context.config().localRetention().get(),
+                        nowMillis);
             }
             // What lies wholly before the log's start since a segment was closed there.
             expired = Math.max(expired, view.segmentIndexOf(view.logStartOffset()));

@@ -13,6 +13,10 @@ public final class LogTier {
     private final LogState state;
     private volatile Optional<ArchiveHead> head = Optional.empty();
 
+    private volatile Optional<Settled> settled = Optional.empty();
+
+    private record Settled(long start, LocalRetention retention, long millis) {}
+
     LogTier(LogContext context, LogState state) {
         this.context = context;
         this.state = state;
@@ -78,10 +82,56 @@ public final class LogTier {
                 .orElse(Offset.ZERO);
     }
 
-    /// Where a new replica begins: at the segment that holds the head's end, whose producers are in a snapshot.
+    /// Where a new replica begins, if not at this log's start. A first segment whose damaged front was deleted cannot
+    /// supply the producers of that offset, so the replica takes it from the archive.
     public Optional<Offset> tailStart() {
         var view = state.view();
-        return head.map(known -> new Offset(
-                view.segment(view.segmentIndexOf(known.end().value())).baseOffset()));
+        var start = view.logStartOffset();
+        return head.filter(known ->
+                        start > Math.max(known.start().value(), view.segment(0).baseOffset())
+                                && view.segmentIndexOf(known.end().value()) > 0)
+                .map(_ -> new Offset(view.endOffset(0)));
+    }
+
+    /// Returns an upper bound of the archived offsets before this log that its local retention keeps. It is 0 once
+    /// retention or a [LogBackfill] has found that the log begins where it should.
+    public long missingOffsets(long nowMillis) {
+        var view = state.view();
+        var known = head.orElse(null);
+        var config = context.config();
+        var local = config.localRetention().orElse(null);
+        var start = view.logStartOffset();
+        if (known == null
+                || local == null
+                || start <= known.start().value()
+                || start > known.end().value()) {
+            return 0;
+        }
+        var bytesMax = local.bytes().orElse(Long.MAX_VALUE);
+        // Retention deletes whole segments, so less room than that is normal.
+        var hasRoom = bytesMax - view.sizeBytes() >= Math.min(config.rollBytes(view.sizeBytes()), known.sizeBytes());
+        var isSettled = settled.filter(
+                        last -> last.start() == start && last.retention().equals(local) && last.millis() <= nowMillis)
+                .isPresent();
+        return hasRoom
+                        && !isSettled
+                        && local.keeps(known.contents().orElseThrow().writtenMillis(), nowMillis)
+                ? start - known.start().value()
+                : 0;
+    }
+
+    /// Whether the archive's oldest object is young enough for the disks. All later records then are too, whatever
+    /// their timestamps, because retention deletes only from the front.
+    boolean keepsOldest(long nowMillis) {
+        var local = context.config().localRetention();
+        return local.isPresent()
+                && head.flatMap(ArchiveHead::contents)
+                        .filter(contents -> local.get().keeps(contents.oldestMillis(), nowMillis))
+                        .isPresent();
+    }
+
+    /// Notes that this retention keeps nothing before `start` from this time on.
+    void settle(long start, LocalRetention retention, long nowMillis) {
+        settled = Optional.of(new Settled(start, retention, nowMillis));
     }
 }

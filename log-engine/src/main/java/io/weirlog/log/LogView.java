@@ -114,6 +114,21 @@ final class LogView {
                 shorter, newLogStartOffset, logEndOffset, activeBytes, newCompletedBytes, epochs, firstOpenTransaction);
     }
 
+    /// The log with a complete segment before its first.
+    LogView prepended(Segment first, long newLogStartOffset) {
+        var longer = new Segment[segments.length + 1];
+        longer[0] = first;
+        System.arraycopy(segments, 0, longer, 1, segments.length);
+        return new LogView(
+                longer,
+                newLogStartOffset,
+                logEndOffset,
+                activeBytes,
+                completedBytes + first.completedBytes(),
+                epochs,
+                firstOpenTransaction);
+    }
+
     /// The log with one segment in place of some that are complete; the end stays where it is.
     LogView replaced(int from, int count, Segment by) {
         var shorter = new Segment[segments.length - count + 1];

@@ -233,6 +233,12 @@ public final class PartitionLog implements AutoCloseable {
         return retention.expiredEnd(nowMillis, Math.min(nowMillis, trustedMillis), highWatermark);
     }
 
+    /// Begins to download the archived segment before this log. Empty while that has to wait: for an upload, for the
+    /// end of a transaction, or for a repair.
+    public Optional<LogBackfill> backfill(Offset highWatermark, long nowMillis) throws IOException {
+        return LogBackfill.begin(this, context, producers, highWatermark, nowMillis);
+    }
+
     /// Copies every batch with a record at or after the offset into a new directory, whose files are durable on return.
     public void copyTail(Offset from, Path directory) throws IOException {
         state.checkOpen();

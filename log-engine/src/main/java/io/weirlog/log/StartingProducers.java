@@ -39,7 +39,7 @@ public final class StartingProducers {
     }
 
     /// The replica copies the rest of the last five batches. The last marker may come later, so it is left out.
-    private static Optional<Entry> before(Entry producer, long start) {
+    static Optional<Entry> before(Entry producer, long start) {
         var batches = Stream.concat(producer.earlier().stream(), producer.last().stream())
                 .filter(batch -> batch.lastOffset() < start)
                 .toList();

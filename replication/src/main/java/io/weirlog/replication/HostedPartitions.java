@@ -7,6 +7,7 @@ import io.weirlog.replication.directory.Placement;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.Backfill;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionStatus;
 import io.weirlog.replication.partition.PartitionView;
@@ -183,6 +184,12 @@ public final class HostedPartitions {
                 host.later(() -> task.accept(host));
             }
         }
+    }
+
+    /// Returns how much of its archive a replica has yet to download; empty without an open log.
+    public Optional<Backfill.Progress> backfill(TopicPartition id) {
+        return Optional.ofNullable(hosts.get(id))
+                .flatMap(host -> host.backfill().progress());
     }
 
     void applyRetention(long trustedMillis) {

@@ -23,6 +23,7 @@ import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.LeaderLink;
 import io.weirlog.replication.link.LeaderLinks;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.Backfill;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.HostServices;
 import io.weirlog.replication.partition.IsrController;
@@ -136,6 +137,7 @@ public final class ReplicaManager implements AutoCloseable {
                 disks.failures,
                 config.room(),
                 new RepairQueue(),
+                new RepairQueue(Backfill.PER_DIRECTORY_MAX),
                 () -> archiveCache,
                 disks.watermarks,
                 disks.tails,

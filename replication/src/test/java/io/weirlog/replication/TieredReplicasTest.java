@@ -108,7 +108,7 @@ class TieredReplicasTest extends ThreeBrokers {
     @ValueSource(booleans = {true, false})
     void aWipedReplicaKnowsTheLastFiveBatchesWhetherArchivedOrDeleted(boolean tiered) throws Exception {
         if (tiered) {
-            start(ALL_BYTES);
+            start(OptionalLong.of(0));
         } else {
             start(LogConfig.builder().segmentBytes(900).build(), 1);
         }
@@ -118,6 +118,7 @@ class TieredReplicasTest extends ThreeBrokers {
         awaitSameLogs(ALL, END);
         if (tiered) {
             controller().archive(0, 14, 0);
+            awaitLogs(ALL, 12, END);
         } else {
             broker(ONE).deleteRecords(ID, Optional.of(new Offset(14))).get();
         }
@@ -137,15 +138,17 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     /// KAFKA-15695.
-    @Test
-    void aWipedReplicaCopiesTheTailAndKnowsEarlierProducers() throws Exception {
-        write(ALL_BYTES);
+    @ParameterizedTest
+    @ValueSource(ints = {0, 12})
+    void aWipedReplicaCopiesWhatLocalRetentionKeepsAndKnowsEarlierProducers(int start) throws Exception {
+        write(start == 0 ? ALL_BYTES : OptionalLong.of(0));
         controller().archive(0, 14, 0);
+        awaitLogs(ALL, start, END);
         stop(THREE);
         Files.move(folder.resolve(THREE.toString()), folder.resolve("wiped"));
         start(THREE);
         controller().restartWith(List.of(ONE, TWO));
-        awaitLogs(List.of(THREE), 12, END);
+        awaitLogs(List.of(THREE), start, END);
 
         controller().restartWith(List.of(THREE, ONE, TWO));
 
@@ -153,11 +156,11 @@ class TieredReplicasTest extends ThreeBrokers {
         assertInstanceOf(AppendResult.Repeated.class, append(THREE, 0).get());
         assertEquals(END, leading(THREE).log().logEndOffset().value(), "the batch is a duplicate");
         assertInstanceOf(AppendResult.Appended.class, append(THREE, 2).get());
-        awaitLogs(List.of(ONE, TWO), 0, END + 2);
+        awaitLogs(List.of(ONE, TWO), start, END + 2);
 
-        // Without an archive the leader's start is the partition's, although the leader says nothing more.
         controller().dropArchive();
-        awaitLogs(ALL, 12, END + 2);
+        appended(THREE);
+        awaitLogs(ALL, start, END + 4);
     }
 
     @Test

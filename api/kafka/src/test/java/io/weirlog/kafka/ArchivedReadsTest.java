@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,7 +91,16 @@ class ArchivedReadsTest {
         transact(1);
         await(() -> offset("tiered", OffsetSpec.latest()) == 66);
         localStart = awaitArchived("tiered");
-        var keep = new AlterConfigOp(new ConfigEntry("local.retention.bytes", "-2"), AlterConfigOp.OpType.SET);
+        // This is room for the third round, but too little to bring the first two back.
+        long room = cluster.node(1)
+                        .client()
+                        .admin()
+                        .describeArchive(Optional.of("tiered"))
+                        .getTopics(0)
+                        .getSizeBytes()
+                - 1;
+        var keep = new AlterConfigOp(
+                new ConfigEntry("local.retention.bytes", Long.toString(room)), AlterConfigOp.OpType.SET);
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "tiered"), List.of(keep)))
                 .all()
                 .get();

@@ -4,6 +4,7 @@ import static io.weirlog.simulation.ClusterOracle.check;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LocalRetention;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ArchivedObject;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -145,11 +147,18 @@ final class ArchiveOracle {
                 || (leads && truth.end() < log.lastStableOffset(end).value())) {
             return Optional.of("has records up to " + end + " that are not archived");
         }
+        var localBytes =
+                log.config().localRetention().map(LocalRetention::bytes).orElseGet(OptionalLong::empty);
+        if (!cluster.plan.compacted()
+                && plan.localBytes().isPresent()
+                && localBytes.isEmpty()
+                && log.lastStableOffset(end).equals(end)
+                && log.logStartOffset().value() > truth.start()) {
+            return Optional.of("lacks the records before " + log.logStartOffset() + ", which local retention keeps");
+        }
         var isAllArchived =
                 truth.end() == end.value() && log.lastStableOffset(end).equals(end);
-        return !cluster.plan.compacted()
-                        && isAllArchived
-                        && log.sizeBytes() > plan.localBytes().orElse(Integer.MAX_VALUE)
+        return !cluster.plan.compacted() && isAllArchived && log.sizeBytes() > localBytes.orElse(Long.MAX_VALUE)
                 ? Optional.of("keeps " + log.sizeBytes() + " archived bytes")
                 : Optional.empty();
     }

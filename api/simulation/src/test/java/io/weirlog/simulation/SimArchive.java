@@ -52,6 +52,16 @@ final class SimArchive implements Activity {
                     () -> store.suffer(
                             troubles.get(random.nextInt(troubles.size())), 50_000 + random.nextInt(600_000)));
         }
+        if (plan.retentionBytes().isEmpty() && plan.localBytes().orElse(0) % 3 > 0) {
+            // The replicas download their history, and give it up again.
+            var chance = world.random("local retention");
+            cluster.untilCalm(
+                    chance,
+                    1_000_000,
+                    () -> cluster.alterConfig(
+                            TopicConfigs.LOCAL_RETENTION_BYTES,
+                            chance.nextBoolean() ? -1 : plan.localBytes().orElseThrow()));
+        }
         if (plan.switches()) {
             cluster.untilCalm(
                     random,

@@ -3,13 +3,14 @@ package io.weirlog.log.cache;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.log.AbortedTransaction;
+import io.weirlog.log.BackfillSource;
 import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.TimestampAndOffset;
 import io.weirlog.log.archive.ObjectFooter.Block;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.cache.IndexCache.OpenObject;
+import io.weirlog.record.BatchFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
 
 /// One partition's archive as of one head. No call waits for the store. A call that needs it throws
 /// [NotCachedException], and [ArchiveReadException] after the download has failed. Offsets must lie within the head.
-public final class ArchivedLog {
+public final class ArchivedLog implements BackfillSource {
     private final String name;
     private final ArchiveHead head;
     private final String manifestKey;
@@ -26,10 +27,6 @@ public final class ArchivedLog {
     private final BlockCache blocks;
     private final Downloads downloads;
     private final int readAheadBlocks;
-
-    /// @param slice the receiver closes it. An empty one names the end of a gap that compaction has left
-    /// @param aborted the aborted transactions that touch the slice
-    public record Read(LogSlice slice, List<AbortedTransaction> aborted) {}
 
     @FunctionalInterface
     private interface Query {
@@ -54,6 +51,7 @@ public final class ArchivedLog {
 
     /// Reads whole batches of one block, from the batch that holds `from`. The first may exceed `maxBytes`, and none
     /// begins at or after `upTo`.
+    @Override
     public Read read(Offset from, int maxBytes, Offset upTo) throws IOException {
         var open = indexes.objectAt(name, from).orElse(null);
         if (open == null) {
@@ -74,6 +72,29 @@ public final class ArchivedLog {
             }
             throw e;
         }
+    }
+
+    @Override
+    public EpochEnd epochOf(Offset offset, Offset upTo) throws IOException {
+        // This call downloads the epochs.
+        var first = endOffsetForEpoch(new LeaderEpoch(0), upTo);
+        return endOffsetForEpoch(cachedEpochAt(offset).orElse(first.epoch()), upTo);
+    }
+
+    @Override
+    public Extent extentAt(Offset offset) throws IOException {
+        var open = indexes.objectAt(name, offset).orElse(null);
+        if (open == null) {
+            throw startOpening(offset, _ -> {}).obstacle();
+        }
+        var footer = open.reader().footer();
+        var batchesEnd = footer.blocks().isEmpty()
+                ? footer.start()
+                : footer.blocks().getLast().end();
+        return blocksFrom(open.reader(), offset).stream()
+                .findFirst()
+                .map(block -> new Extent(block.start(), block.end(), block.sizeBytes(), block.latestTimestampMillis()))
+                .orElseGet(() -> new Extent(batchesEnd, footer.end(), 0, BatchFormat.NO_TIMESTAMP));
     }
 
     private static List<Block> blocksFrom(ObjectReader object, Offset from) {

@@ -21,7 +21,7 @@ import java.util.Optional;
 /// | its last epoch is the leader's too, and ends there no later | follow |
 /// | anything else | diverged: the leader's last epoch that is not after the follower's, and where it ends |
 ///
-/// A follower of a tiered log skips the archived segments if it starts over or has no record.
+/// A follower of a tiered log begins at [LogOutline#tailStart] if it starts over or has no record.
 sealed interface DivergenceCheck {
     record Prefix() implements DivergenceCheck {}
 

@@ -247,7 +247,7 @@ public class LeaderPartition {
     }
 
     private LeaderMessage.Progress progress() {
-        return new LeaderMessage.Progress(highWatermark, log.start());
+        return new LeaderMessage.Progress(highWatermark, log.announcedStart());
     }
 
     // Followers.

@@ -9,6 +9,7 @@ import io.weirlog.log.ProducerTable;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.StartingProducers;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,12 @@ public interface LogOutline {
     /// The start that a deletion moves: the head's if there is one, even if this log begins after the head's end.
     default Offset partitionStart() {
         return start();
+    }
+
+    /// The start that a leader tells its followers. A tiered log's own start may move back, so a follower would
+    /// delete too much by an outdated one when the archive is switched off.
+    default Offset announcedStart() {
+        return Collections.min(List.of(start(), partitionStart()));
     }
 
     /// Where the batch that holds an offset of this log begins: before [#start] if records were deleted within a batch.

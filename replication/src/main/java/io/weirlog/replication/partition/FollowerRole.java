@@ -110,6 +110,10 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         return follower.highWatermark();
     }
 
+    boolean isFollowing() {
+        return follower.isFollowing();
+    }
+
     // From the link, by any thread.
 
     @Override

@@ -28,6 +28,7 @@ public record HostServices(
         StorageFailures failures,
         DiskSpace room,
         RepairQueue repairs,
+        RepairQueue backfills,
         Supplier<Optional<ArchiveCache>> archive,
         KnownWatermarks watermarks,
         KeptTails tails,

@@ -50,7 +50,7 @@ final class LeaderRole implements PartitionRole {
         this.published = published;
         this.assignment = assignment;
         this.log = openLog;
-        this.logStart = openLog.logStartOffset();
+        this.logStart = LogOutline.of(openLog).announcedStart();
         var options = new LeaderPartition.Options(
                 services.self(),
                 assignment.logConfig().durability(),
@@ -173,8 +173,9 @@ final class LeaderRole implements PartitionRole {
 
     /// The log may begin later than before: followers are told.
     void logStartMayHaveMoved() {
-        if (!log.logStartOffset().equals(logStart)) {
-            logStart = log.logStartOffset();
+        var start = LogOutline.of(log).announcedStart();
+        if (!start.equals(logStart)) {
+            logStart = start;
             step(new LeaderEvent.LogStartMoved());
         }
     }

@@ -138,6 +138,9 @@ public final class LogMaintenance {
                         && changed.logConfig().equals(known.logConfig()))) {
             applyLocally(clock.wallMillis()); // A wrong clock costs only local copies.
         }
+        if (!changed.archive().equals(known.archive())) {
+            roles.leader().ifPresent(LeaderRole::logStartMayHaveMoved);
+        }
         if (archiveDeletion != null) {
             archiveDeletion.assigned(changed);
         }

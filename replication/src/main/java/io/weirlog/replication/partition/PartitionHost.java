@@ -44,6 +44,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     private final DiskFailureHandler diskFailures;
     private final LogMaintenance maintenance;
     private final RepairManager repairs;
+    private final Backfill backfill;
     private final AppendTurn turn;
     private final RoleWaiters roleWaiters = new RoleWaiters();
 
@@ -85,6 +86,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         this.turn = new AppendTurn(this, roles, published);
         this.maintenance = new LogMaintenance(this, services, log, roles, published, diskFailures);
         this.repairs = new RepairManager(this, services, published, diskFailures, maintenance);
+        this.backfill = new Backfill(this, services, log, roles, published, maintenance);
     }
 
     @Override
@@ -107,6 +109,10 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
 
     public RepairManager repairs() {
         return repairs;
+    }
+
+    public Backfill backfill() {
+        return backfill;
     }
 
     public LogMaintenance maintenance() {
@@ -390,6 +396,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         diskFailures.tick();
         repairs.tick();
         maintenance.tick();
+        backfill.tick();
         makeUpFor();
         roles.earlyOpens().refuseOverdue(assignment);
         roles.flushIfDue();
@@ -407,8 +414,10 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
 
     private long restMillis() {
         var role = roles.current();
-        boolean needsTicks =
-                log.needsTicks() || repairs.needsTicks() || !roles.earlyOpens().isEmpty();
+        boolean needsTicks = log.needsTicks()
+                || repairs.needsTicks()
+                || backfill.needsTicks()
+                || !roles.earlyOpens().isEmpty();
         return role.isEmpty() || roles.isLogBusy() || published.isFailed() || needsTicks
                 ? 0
                 : role.get().restMillis();

@@ -15,6 +15,16 @@ public final class RepairQueue {
 
     private final Map<Path, Directory> folders = new HashMap<>();
 
+    private final int runningMax;
+
+    public RepairQueue() {
+        this(RUNNING_MAX);
+    }
+
+    public RepairQueue(int runningMax) {
+        this.runningMax = runningMax;
+    }
+
     private static final class Directory {
         final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
         int running;
@@ -26,7 +36,7 @@ public final class RepairQueue {
     /// @param directory the partition's
     synchronized boolean enter(Path directory, Runnable plan) {
         var folder = folders.computeIfAbsent(StorageFailures.folderOf(directory), _ -> new Directory());
-        if (folder.running == RUNNING_MAX) {
+        if (folder.running == runningMax) {
             folder.waiting.add(plan);
             return false;
         }

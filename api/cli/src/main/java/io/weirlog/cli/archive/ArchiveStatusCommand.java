@@ -53,6 +53,9 @@ final class ArchiveStatusCommand extends ClientCommand {
                 archive.getTopicsCount() == 0
                         ? "No topic has remote.storage.enable=true."
                         : topics(archive.getTopicsList()));
+        archive.getBrokersList().stream()
+                .filter(broker -> broker.getDownloadRecords() > 0)
+                .forEach(broker -> parts.add(downloads(broker)));
         if (archive.getOmittedTopics() > 0) {
             parts.add("Not shown: " + Quantities.count(archive.getOmittedTopics(), "topic") + " with less lag.");
         }
@@ -65,6 +68,12 @@ final class ArchiveStatusCommand extends ClientCommand {
         return "If the cluster vanished now, its archived topics would lose at most "
                 + Quantities.count(archive.getAtRiskRecords(), "record")
                 + (unknown == 0 ? "." : ", and an unknown number in " + Quantities.count(unknown, "partition") + ".");
+    }
+
+    private static String downloads(BrokerArchiveStatus broker) {
+        return "Broker " + broker.getBrokerId() + " has up to "
+                + Quantities.count(broker.getDownloadRecords(), "record") + " left to download"
+                + (broker.getDownloadProblem().isEmpty() ? "." : ": " + broker.getDownloadProblem());
     }
 
     private static String brokers(List<BrokerArchiveStatus> brokers) {
@@ -139,6 +148,8 @@ final class ArchiveStatusCommand extends ClientCommand {
         json.addProperty("broker_id", broker.getBrokerId());
         json.addProperty("url", broker.getUrl());
         json.addProperty("cache_bytes", broker.getCacheBytes());
+        json.addProperty("download_records", broker.getDownloadRecords());
+        json.addProperty("download_problem", broker.getDownloadProblem());
         json.addProperty("state", state(broker));
         return json;
     }

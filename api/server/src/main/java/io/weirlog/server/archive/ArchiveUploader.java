@@ -108,16 +108,20 @@ public final class ArchiveUploader {
 
     /// Makes all records of these partitions due, and reports those that this broker uploads. For any thread.
     public CompletableFuture<List<Flushing>> flush(List<TopicPartition> partitions) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    var flushing = partitions.stream()
-                            .flatMap(id -> Optional.ofNullable(led.get(id)).flatMap(this::flushOne).stream())
-                            .toList();
-                    startRounds();
-                    propose();
-                    return flushing;
-                },
-                owner);
+        try {
+            return CompletableFuture.supplyAsync(() -> flushAll(partitions), owner);
+        } catch (RejectedExecutionException stopping) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+    }
+
+    private List<Flushing> flushAll(List<TopicPartition> partitions) {
+        var flushing = partitions.stream()
+                .flatMap(id -> Optional.ofNullable(led.get(id)).flatMap(this::flushOne).stream())
+                .toList();
+        startRounds();
+        propose();
+        return flushing;
     }
 
     private Optional<Flushing> flushOne(Led one) {

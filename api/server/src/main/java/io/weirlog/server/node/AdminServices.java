@@ -65,7 +65,7 @@ final class AdminServices implements BrokerPart {
                 broker.partitions,
                 new DeleteRecordsCalls(broker.topics, broker.partitions, broker.executor, Optional.of(broker.relay)),
                 new RecordSkips(broker.topics, new LostOffsets(broker.identity, broker.partitions, broker.fanOut)),
-                new ArchiveWaits(broker.topics, status.flushes, broker.executor),
+                new ArchiveWaits(broker.topics, status.flushes, status.downloads, broker.executor),
                 () -> broker.metadata.liveConfig().current().newTopics(),
                 broker.executor);
     }

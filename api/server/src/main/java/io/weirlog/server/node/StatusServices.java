@@ -32,6 +32,7 @@ import io.weirlog.server.status.LocalObservations;
 import io.weirlog.server.status.LocalQuotaUse;
 import io.weirlog.server.status.NodeApi;
 import io.weirlog.server.status.NodeReports;
+import io.weirlog.server.status.ReplicaDownloads;
 import io.weirlog.server.status.ReplicaReporter;
 import io.weirlog.server.status.TopicQuotaMonitor;
 import io.weirlog.server.status.UploadFlushes;
@@ -46,6 +47,7 @@ final class StatusServices implements BrokerPart {
     final BrokerObservations observations;
     final TopicQuotaMonitor topicQuotas;
     final UploadFlushes flushes;
+    final ReplicaDownloads downloads;
     private final FlappingReplicas flapping = new FlappingReplicas(System::nanoTime);
     private final TroubleTimes times = new TroubleTimes(InstantSource.system());
     private final BrokerApi forNodes;
@@ -55,6 +57,7 @@ final class StatusServices implements BrokerPart {
         var metadata = broker.metadata;
         startMeters(broker, coordinators);
         limits = limits(broker, data);
+        downloads = new ReplicaDownloads(broker.identity, broker.topics, broker.fanOut, broker.partitions);
         var reporter = reporter(broker, data, coordinators.groups, limits.quotas());
         var own = observe(broker, limits, coordinators.delayed);
         reports = new BrokerReports(broker.identity, reporter, broker.fanOut);
@@ -129,10 +132,9 @@ final class StatusServices implements BrokerPart {
         return new ClientPorts.Limits(broker.access, connections, users, quotas, data.memory);
     }
 
-    private static BrokerReporter reporter(
-            BrokerContext broker, DataServices data, GroupServices groups, Quotas quotas) {
-        var archive = broker.resources.opened(
-                new ArchiveReporter(broker.topics, broker.storage.archive().map(NodeArchive::status), broker.registry));
+    private BrokerReporter reporter(BrokerContext broker, DataServices data, GroupServices groups, Quotas quotas) {
+        var archive = broker.resources.opened(new ArchiveReporter(
+                broker.topics, broker.storage.archive().map(NodeArchive::status), downloads, broker.registry));
         return new BrokerReporter(
                 broker.topics,
                 broker.partitions,
@@ -171,7 +173,7 @@ final class StatusServices implements BrokerPart {
 
     @Override
     public List<ServerServiceDefinition> forNodes() {
-        return List.of(forNodes.definition(flushes));
+        return List.of(forNodes.definition(flushes, downloads));
     }
 
     @Override

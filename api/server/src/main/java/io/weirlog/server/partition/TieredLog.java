@@ -5,6 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CommittedRead;
+import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.PartitionLog;
@@ -40,8 +41,16 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
     CommittedRead read(Offset wanted, int maxBytes, Offset watermark, IsolationLevel isolation) throws IOException {
         var from = wanted;
         while (true) {
-            var found = readLocal(from, maxBytes, watermark, isolation);
-            var head = found.result() instanceof ReadResult.OutOfRange ? headAt(from) : Optional.<ArchiveHead>empty();
+            CommittedRead found;
+            Optional<ArchiveHead> head;
+            try {
+                found = readLocal(from, maxBytes, watermark, isolation);
+                head = found.result() instanceof ReadResult.OutOfRange ? headAt(from) : Optional.empty();
+            } catch (DamagedLogException damage) {
+                // The repair may wait for other offsets of the segment, which the archive lacks.
+                head = Optional.of(headWithCopy(from).orElseThrow(() -> damage));
+                found = nothingAt(from, local.lastStableOffset(watermark));
+            }
             if (head.isEmpty()) {
                 return found;
             }
@@ -49,7 +58,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             var isCommitted = isolation == IsolationLevel.READ_COMMITTED;
             var upTo = isCommitted ? stable : watermark;
             if (!from.isBefore(upTo)) {
-                return new CommittedRead(new ReadResult.Slice(LogSlice.empty(from.value())), stable, List.of());
+                return nothingAt(from, stable);
             }
             var read = archived(head.get()).read(from, maxBytes, upTo);
             if (!read.slice().isEmpty()) {
@@ -59,6 +68,21 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             // Kafka's clients get past a gap only with the batch behind it (KAFKA-15388).
             from = read.slice().nextOffset();
         }
+    }
+
+    private static CommittedRead nothingAt(Offset offset, Offset stable) {
+        return new CommittedRead(new ReadResult.Slice(LogSlice.empty(offset.value())), stable, List.of());
+    }
+
+    /// Returns the head if the archive has the same records as the log at this offset.
+    private Optional<ArchiveHead> headWithCopy(Offset offset) {
+        return local.tier()
+                .head()
+                .filter(head -> cache.isPresent()
+                        && local.tier().continuesArchive()
+                        && !local.config().wasCompacted()
+                        && !offset.isBefore(head.start())
+                        && offset.isBefore(head.end()));
     }
 
     private CommittedRead readLocal(Offset from, int maxBytes, Offset watermark, IsolationLevel isolation)

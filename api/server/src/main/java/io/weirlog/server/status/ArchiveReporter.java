@@ -38,6 +38,7 @@ public final class ArchiveReporter implements AutoCloseable {
 
     private final TopicLookup topics;
     private final Optional<Source> source;
+    private final ReplicaDownloads downloads;
     private final MeterRegistry registry;
     private final MeterSet meters;
 
@@ -53,9 +54,11 @@ public final class ArchiveReporter implements AutoCloseable {
         }
     }
 
-    public ArchiveReporter(TopicLookup topics, Optional<Source> source, MeterRegistry registry) {
+    public ArchiveReporter(
+            TopicLookup topics, Optional<Source> source, ReplicaDownloads downloads, MeterRegistry registry) {
         this.topics = topics;
         this.source = source;
+        this.downloads = downloads;
         this.registry = registry;
         this.meters = new MeterSet(registry);
         meters.gauge(
@@ -114,10 +117,14 @@ public final class ArchiveReporter implements AutoCloseable {
     }
 
     ArchiveVitals now() {
+        var missing = downloads.local(archived(topics.image()));
         var risk = source.map(archive -> archive.risk().count()).orElse(new ArchiveRisk.Count(0, 0));
         return ArchiveVitals.newBuilder()
-                .setBroker(
-                        broker().toBuilder().setLedPartitions(risk.partitions()).setAtRiskRecords(risk.records()))
+                .setBroker(broker().toBuilder()
+                        .setLedPartitions(risk.partitions())
+                        .setAtRiskRecords(risk.records())
+                        .setDownloadRecords(missing.getMissingRecords())
+                        .setDownloadProblem(missing.getProblem()))
                 .addAllTopics(source.map(this::ledTopics).orElse(List.of()))
                 .build();
     }

@@ -61,7 +61,7 @@ public final class BrokerApi {
         this.observations = observations;
     }
 
-    public ServerServiceDefinition definition(UploadFlushes flushes) {
+    public ServerServiceDefinition definition(UploadFlushes flushes, ReplicaDownloads downloads) {
         return new ServiceBuilder(BrokerServiceGrpc.getServiceDescriptor())
                 .unary(BrokerServiceGrpc.getAwaitTopicMethod(), this::awaitTopic)
                 .unary(BrokerServiceGrpc.getDescribeBrokerMethod(), this::describeBroker)
@@ -74,6 +74,10 @@ public final class BrokerApi {
                 .unary(BrokerServiceGrpc.getFlushUploadsMethod(), request -> {
                     identity.require(request.getCaller());
                     return flushes.answer(request);
+                })
+                .unary(BrokerServiceGrpc.getDescribeDownloadsMethod(), request -> {
+                    identity.require(request.getCaller());
+                    return downloads.answer(request);
                 })
                 .unary(BrokerServiceGrpc.getProbeLogsMethod(), request -> {
                     identity.require(request.getCaller());

@@ -27,11 +27,13 @@ import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.log.cache.NotCachedException;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,6 +54,7 @@ class TieredLogTest {
 
     private final FaultyStore store = new FaultyStore();
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
+    private final FaultyStorage disk = new FaultyStorage(1);
     private final TieredLog log;
 
     TieredLogTest() throws Exception {
@@ -64,7 +67,6 @@ class TieredLogTest {
                     new Manifest.Entry(object, 0), List.of(new Manifest.EpochStart(ARCHIVED, Offset.ZERO)));
             store.objects().put("m", ManifestCodec.encode(manifest));
         }
-        var disk = new FaultyStorage(1);
         var local = PartitionLog.open(disk, Path.of("/data/t-0"), new PartitionIdentity("t", ID), LogConfig.defaults());
         local.truncateFullyAndStartAt(LOCAL_START);
         local.beginEpoch(CURRENT);
@@ -152,5 +154,17 @@ class TieredLogTest {
         assertTrue(assertThrows(ArchiveReadException.class, () -> read(without, 0))
                 .toString()
                 .contains("archive.url"));
+    }
+
+    @Test
+    void theArchiveServesADamagedBatchUntilItIsRepaired() throws Exception {
+        var local = log.local();
+        local.truncateFullyAndStartAt(Offset.ZERO);
+        local.beginEpoch(ARCHIVED);
+        local.append(Collections.nCopies(21, batch(10)), ARCHIVED, 10);
+        disk.flipBit(local.directory().resolve("0".repeat(20) + ".log"), 8L * BatchFormat.MAGIC_AT);
+
+        assertThrows(NotCachedException.class, () -> read(log, 0));
+        assertEquals(List.of(ABORTED), read(log, 0).aborted());
     }
 }

@@ -119,7 +119,7 @@ public final class AdminApi {
         if (isInternal(request.getName()) && fixed.stream().anyMatch(key -> names(request, key))) {
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
-        return changes.alterTopic(request);
+        return changes.alterTopic(request, archive);
     }
 
     private static boolean names(AlterTopicRequest request, String config) {

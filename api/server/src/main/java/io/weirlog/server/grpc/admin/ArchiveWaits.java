@@ -1,12 +1,22 @@
 package io.weirlog.server.grpc.admin;
 
 import io.grpc.Context;
+import io.grpc.Status;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.status.ArchiveReporter;
+import io.weirlog.server.status.ReplicaDownloads;
 import io.weirlog.server.status.UploadFlushes;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.wire.Problems;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// Delays the changes of a topic that would lose records which only its disks or only its archive have.
 ///
 /// @param executor may be blocked
-public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, Executor executor) {
+public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, ReplicaDownloads downloads, Executor executor) {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWaits.class);
     private static final long WAIT_MILLIS_MAX = 15_000;
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -49,6 +59,48 @@ public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, Executor e
                 + first.getPartition() + ": " + first.getProblem();
         LOG.warn("topic {} is deleted although {}", name, problem);
         return problem;
+    }
+
+    /// Completes once a change of configs loses no record that the disks should have. Otherwise it fails with a
+    /// retriable problem, and the replicas go on downloading.
+    CompletableFuture<Void> beforeChange(String name, MetadataCommand.AlterTopicConfigs command) {
+        var key = TopicConfigs.REMOTE_STORAGE_ENABLE;
+        if (!command.set().containsKey(key) && !command.delete().contains(key)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var call = Context.current();
+        return topics.newest()
+                .thenRunAsync(
+                        () -> topics.image()
+                                .topic(name)
+                                .filter(topic -> needsDownloads(topic, command))
+                                .flatMap(topic -> downloads.await(topic.id(), time(call), call))
+                                .ifPresent(ArchiveWaits::refuse),
+                        executor);
+    }
+
+    private boolean needsDownloads(TopicImage topic, MetadataCommand.AlterTopicConfigs command) {
+        if (!TopicConfigs.effective(topic.configs()).isTiered()
+                || topics.image().dryRun(command) instanceof MetadataReply.Rejected) {
+            return false;
+        }
+        var configs = new HashMap<>(topic.configs());
+        configs.keySet().removeAll(command.delete());
+        configs.putAll(command.set());
+        var after = TopicConfigs.effective(configs);
+        return !after.isArchived()
+                && !after.localRetentionBytes().equals(OptionalLong.of(0))
+                && topic.archive().heads().values().stream()
+                        .anyMatch(head -> head.contents().isPresent());
+    }
+
+    private static void refuse(String obstacle) {
+        throw new ProblemException(ServerProblems.retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
+                "the archive stays on for now: " + obstacle
+                        + ". `weirlog archive status` shows the progress. Repeat the request later, or add"
+                        + " local.retention.bytes=0 to it to give these records up")));
     }
 
     /// Leaves most of the deadline for the change, and for the other topics of a Kafka request.

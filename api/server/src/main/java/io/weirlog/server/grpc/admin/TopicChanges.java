@@ -68,7 +68,7 @@ final class TopicChanges {
         this.quota = new CreationQuota(topics);
     }
 
-    CompletableFuture<AlterTopicResponse> alterTopic(AlterTopicRequest request) {
+    CompletableFuture<AlterTopicResponse> alterTopic(AlterTopicRequest request, ArchiveWaits archive) {
         var configs = new RequestedConfigs(topics.image(), defaults.get());
         var command = configs.command(MetadataRequests.id(request.getRequestId()), request);
         ProblemException.throwIfPresent(configs.problem(request, command));
@@ -77,6 +77,11 @@ final class TopicChanges {
             return CompletableFuture.completedFuture(AlterTopicResponse.getDefaultInstance());
         }
         var rights = CallRights.current();
+        return archive.beforeChange(request.getName(), command).thenCompose(_ -> alter(request, command, rights));
+    }
+
+    private CompletableFuture<AlterTopicResponse> alter(
+            AlterTopicRequest request, MetadataCommand command, CallRights rights) {
         return requests.propose(command, MetadataReply.Done.class, request.getName(), _ -> {
             if (namesImporting(request)) {
                 // Writers come as soon as this is answered: a leader that is behind would refuse them for good.

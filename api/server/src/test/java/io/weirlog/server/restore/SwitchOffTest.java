@@ -1,0 +1,96 @@
+package io.weirlog.server.restore;
+
+import static io.weirlog.server.restore.RestoreScene.TIERED;
+import static io.weirlog.server.restore.RestoreScene.records;
+import static io.weirlog.server.restore.RestoreScene.restore;
+import static io.weirlog.server.restore.RestoreScene.write;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.StatusRuntimeException;
+import io.weirlog.client.RestoreOptions;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.AlterTopicRequest;
+import io.weirlog.v1.BrokerArchiveStatus;
+import io.weirlog.v1.CreateTopicRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The disks have all that local retention keeps before the archive goes.
+@Tag("long")
+@Timeout(120)
+class SwitchOffTest {
+    private static final Map<String, String> OFF =
+            Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+
+    @TempDir
+    Path folder;
+
+    private static void alter(TestNode node, Map<String, String> configs) {
+        node.admin()
+                .withDeadlineAfter(9, TimeUnit.SECONDS)
+                .alterTopic(AlterTopicRequest.newBuilder()
+                        .setName("orders")
+                        .putAllSetConfigs(configs)
+                        .build());
+    }
+
+    private static long missing(TestNode node) {
+        return node.client().admin().describeArchive(Optional.empty()).getBrokersList().stream()
+                .mapToLong(BrokerArchiveStatus::getDownloadRecords)
+                .sum();
+    }
+
+    @Test
+    void aRestoredTopicIsDownloadedByAllReplicasFirst() throws Exception {
+        var scene = new RestoreScene(folder.resolve("store"));
+        try (var cluster = new TestCluster(folder, 2, 1)
+                .with(ConfigKeys.ARCHIVE_URL, scene.root().toString())
+                .startAll()) {
+            var node = cluster.node(1);
+            var client = node.client();
+            node.admin()
+                    .createTopic(CreateTopicRequest.newBuilder()
+                            .setName("orders")
+                            .setPartitions(2)
+                            .setReplicationFactor(2)
+                            .putAllConfigs(TIERED)
+                            .putConfigs("local.retention.bytes", "0")
+                            .putConfigs("min.insync.replicas", "1")
+                            .build());
+            write(client, "orders", 0, 10);
+            write(client, "orders", 1, 10);
+            var written = records(client, "orders");
+            client.admin().deleteTopic("orders");
+            assertEquals(
+                    List.of(),
+                    restore(client, RestoreOptions.deletedTopic("orders")).problems());
+
+            var away = Files.move(scene.root(), folder.resolve("unmounted"));
+            alter(node, Map.of("local.retention.bytes", "-1"));
+            await(() -> missing(node) == 40);
+            var refusal = assertThrows(StatusRuntimeException.class, () -> alter(node, OFF))
+                    .toString();
+            assertTrue(refusal.contains("download up to 20 archived records"), refusal);
+
+            Files.move(away, scene.root());
+            await(() -> missing(node) == 0);
+            alter(node, OFF);
+            assertEquals(written, records(client, "orders"));
+            cluster.stop(2);
+            assertEquals(written, records(client, "orders"));
+        }
+    }
+}
