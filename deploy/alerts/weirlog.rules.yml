@@ -296,9 +296,18 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'node {{ $labels.node }} is late with uploading a {{ $labels.kind }} to the archive'
+          summary: 'node {{ $labels.node }} is late with a {{ $labels.kind }} of the archive'
           explain: 'weirlog explain broker {{ $labels.node }}'
           runbook: docs/metrics.md#weirlogarchivebehind
+
+      - alert: WeirlogArchiveLoss
+        expr: weirlog_archive_lost_records > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'node {{ $labels.node }} has found archived records missing or damaged'
+          explain: 'weirlog explain broker {{ $labels.node }}'
+          runbook: docs/metrics.md#weirlogarchiveloss
 
   - name: weirlog-groups
     rules:

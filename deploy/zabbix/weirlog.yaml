@@ -747,6 +747,26 @@ zabbix_export:
               priority: WARNING
               description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogarchivebehind'
               tags: [{tag: alert, value: WeirlogArchiveBehind}]
+        - uuid: 0fa264b9a7894fd0b109be03c44d79c4
+          name: 'Archived records that are lost'
+          key: weirlog.archive.lost.records
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_archive_lost_records', function, 'max']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+          tags: [{tag: component, value: archive}]
+          triggers:
+            - uuid: d2f038f98f744f4e968b1304eea3b80d
+              name: 'Weirlog: the archive has lost records'
+              expression: 'min(/Weirlog by HTTP/weirlog.archive.lost.records,5m)>0'
+              priority: HIGH
+              description: 'To see the cause: weirlog explain broker ID. What to do: docs/metrics.md#weirlogarchiveloss'
+              tags: [{tag: alert, value: WeirlogArchiveLoss}]
       discovery_rules:
         - uuid: 47c2c7cbcacc42aba2c55aac6afc934e
           name: 'Data directories'

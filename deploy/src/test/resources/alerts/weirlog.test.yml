@@ -462,6 +462,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogArchiveStoreFails",alertstate="firing"})'
         eval_time: 7m
         exp_samples: [{labels: '{}', value: 1}]
+  # The store has lost an object that no disk has.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_archive_lost_records{instance="i1",node="1"}', values: '0 100x30'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogArchiveLoss",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogArchiveLoss",alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{labels: '{}', value: 1}]
   # Uploads to the archive are overdue.
   - interval: 1m
     input_series:

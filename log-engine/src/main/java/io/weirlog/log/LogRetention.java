@@ -65,6 +65,7 @@ final class LogRetention {
             var time = tier.missingOffsets(nowMillis) > 0 && tier.keepsOldest(nowMillis) ? 0 : trustedNow;
             var expired = expiredSegments(
                     new RetentionPolicy(context.config()), view, nowMillis, time, deletableEnd(view, highWatermark));
+            expired = tier.confirmedSegments(view, expired);
             if (expired == view.segmentCount()) {
                 appender.roll();
                 expired = state.view().segmentCount() - 1;

@@ -3,6 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Relates a log to the archive that holds its older records. The metadata supply the head; the log does not store it.
 ///
@@ -12,6 +13,7 @@ public final class LogTier {
     private final LogContext context;
     private final LogState state;
     private volatile Optional<ArchiveHead> head = Optional.empty();
+    private Function<OffsetRange, Offset> guard = OffsetRange::to;
 
     private volatile Optional<Settled> settled = Optional.empty();
 
@@ -30,6 +32,23 @@ public final class LogTier {
     /// For the owner thread.
     public void setHead(Optional<ArchiveHead> committed) {
         head = committed;
+    }
+
+    /// For the owner thread.
+    ///
+    /// @param confirmedEnd returns how far the store has the offsets that retention wants to delete (A9)
+    public void setGuard(Function<OffsetRange, Offset> confirmedEnd) {
+        guard = confirmedEnd;
+    }
+
+    /// Returns how many of the first `expired` segments may go.
+    int confirmedSegments(LogView view, int expired) {
+        if (expired == 0 || head.isEmpty() || view.endOffset(expired - 1) <= view.logStartOffset()) {
+            return expired;
+        }
+        var wanted = OffsetRange.of(view.logStartOffset(), view.endOffset(expired - 1));
+        var end = guard.apply(wanted);
+        return end.isBefore(wanted.to()) ? view.segmentIndexOf(end.value()) : expired;
     }
 
     /// Whether the partition's start is the head's. An import is archived only after it has ended.

@@ -23,6 +23,7 @@ import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.LeaderLink;
 import io.weirlog.replication.link.LeaderLinks;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.replication.partition.Backfill;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.HostServices;
@@ -78,6 +79,7 @@ public final class ReplicaManager implements AutoCloseable {
     private final Execution execution;
     private final PeriodicTasks periodic;
     private volatile Optional<ArchiveCache> archiveCache = Optional.empty();
+    private volatile ArchiveGuard archiveGuard = (_, wanted, _) -> wanted.to();
     private final Scrubber scrubber;
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -139,6 +141,7 @@ public final class ReplicaManager implements AutoCloseable {
                 new RepairQueue(),
                 new RepairQueue(Backfill.PER_DIRECTORY_MAX),
                 () -> archiveCache,
+                () -> archiveGuard,
                 disks.watermarks,
                 disks.tails,
                 stats);
@@ -359,6 +362,11 @@ public final class ReplicaManager implements AutoCloseable {
     /// Lets readers and repairs reach archived records. The node calls it before it serves clients.
     public void readArchiveThrough(ArchiveCache cache) {
         archiveCache = Optional.of(cache);
+    }
+
+    /// Makes replicas ask before they delete archived records. The node calls it before it assigns partitions.
+    public void guardLocalCopies(ArchiveGuard guard) {
+        archiveGuard = guard;
     }
 
     /// Empty on a broker without an archive.

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Tag;
@@ -300,6 +301,29 @@ class TieredReplicasTest extends ThreeBrokers {
 
     @Test
     @Tag("long")
+    void aDamagedFrontStaysUntilTheStoreIsKnownToHaveIt() throws Exception {
+        write(ALL_BYTES);
+        var asked = new CompletableFuture<Runnable>();
+        broker(ONE).guardLocalCopies((_, wanted, confirmed) -> {
+            asked.complete(confirmed);
+            return wanted.from();
+        });
+        controller().archive(0, 6, 0);
+        for (var broker : ALL) {
+            damageFirstBatch(broker, 0);
+        }
+        broker(ONE).repairs().damaged(ID, OffsetRange.of(0, 6));
+        await(asked::isDone);
+        // The owner thread has finished the round when it takes this append.
+        append(ONE, END).get();
+        assertEquals(0, localStart(ONE));
+
+        broker(ONE).guardLocalCopies((_, wanted, _) -> wanted.to());
+        asked.join().run();
+        await(() -> localStart(ONE) == 6);
+    }
+
+    @Test
     void damageThatNoReplicaCanRepairIsDroppedOnlyIfItIsArchived() throws Exception {
         write(ALL_BYTES);
         controller().archive(0, 6, 0);

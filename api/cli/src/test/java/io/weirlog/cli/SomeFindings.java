@@ -31,6 +31,8 @@ import io.weirlog.server.explain.TransactionFinding;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.status.Vitals;
+import io.weirlog.v1.ArchiveLoss;
+import io.weirlog.v1.ArchiveRange;
 import io.weirlog.v1.TransactionEnder;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,6 +79,13 @@ final class SomeFindings {
                 new ArchiveFinding.StoreFails(BROKER, "the bucket does not exist", Optional.empty()),
                 new ArchiveFinding.Behind(topic, 1, Duration.ofHours(1), ""),
                 new ArchiveFinding.FolderTaken("another history has written to the folder"),
+                new ArchiveFinding.Lost(
+                        topic,
+                        ArchiveLoss.newBuilder()
+                                .setOffsets(ArchiveRange.newBuilder().setEndOffset(9))
+                                .setProblem("the store has no object o")
+                                .build()),
+                new ArchiveFinding.Unverified(topic, Duration.ofDays(1), "partition 0: the store is too slow"),
                 new ArchiveFinding.CheckpointOverdue(BROKER, Duration.ofHours(1)),
                 new SetupFinding.Underused(BROKER, 0, 9, true),
                 new SetupFinding.Underused(BROKER, 0, 9, false),

@@ -87,7 +87,7 @@ class SuggestedCommandsTest {
     void destructiveCommandsAreMarkedAndComeLast() {
         var harmless = Pattern.compile(
                         "^weirlog (explain|consume|acl|queue kick|\\w+ (list|describe|status|info|get|create|add))\\b"
-                                + "|--dry-run|--status")
+                                + "|--dry-run|--status|^weirlog archive repair (?!.*--give-up)")
                 .asPredicate();
         SomeFindings.about("orders", "billing").map(Words::of).forEach(text -> {
             var last = text.commands().stream().dropWhile(harmless).toList();

@@ -15,6 +15,8 @@ import io.weirlog.v1.ListBackupsRequest;
 import io.weirlog.v1.ListBackupsResponse;
 import io.weirlog.v1.ReleaseBackupRequest;
 import io.weirlog.v1.ReleaseBackupResponse;
+import io.weirlog.v1.RepairArchiveRequest;
+import io.weirlog.v1.RepairArchiveResponse;
 import io.weirlog.v1.RestoreOverview;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.RestoreRequest;
@@ -38,6 +40,12 @@ public final class Backups {
     Backups(UnaryCalls calls) {
         this.calls = calls;
         this.requestTimeout = calls.connections().config().requestTimeout();
+    }
+
+    /// Makes the brokers compare a topic's archive with the store and repair it, and returns their progress at once.
+    /// Repeat the call with the answer's request id until it is done.
+    public RepairArchiveResponse repair(RepairArchiveRequest request) {
+        return calls.call(ClusterServiceGrpc.getRepairArchiveMethod(), request, requestTimeout);
     }
 
     /// Returns the backups in the store, and this cluster's deleted topics that can be restored.

@@ -175,6 +175,9 @@ class ArchivedReadsTest {
         await(() -> !fetch(1, request(topic, 0)).hasProblem());
         var values = KafkaClients.write(cluster.node(1), topic, 1, 0, count);
         assertEquals(count, awaitArchived(topic));
+        // The follower would upload a lost object again.
+        var copy = store.resolveSibling("node-3/partitions/" + topic + "-0");
+        await(() -> Files.exists(copy) && Files.notExists(copy.resolve("00000000000000000000.log")));
         return values;
     }
 

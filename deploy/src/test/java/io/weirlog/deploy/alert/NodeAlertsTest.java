@@ -1,5 +1,6 @@
 package io.weirlog.deploy.alert;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.GroupSeek;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -194,6 +196,28 @@ class NodeAlertsTest implements Watched {
         try (var client = cluster.client();
                 var producer = client.producer()) {
             producer.send(ProducerRecord.of("archived", "waits")).get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @Fires("WeirlogArchiveLoss")
+    void theStoreLosesTheOnlyCopy() throws Exception {
+        var store = folder.resolve("archive");
+        cluster.restart(
+                NODE,
+                List.of(
+                        "env",
+                        "WEIRLOG_ARCHIVE_URL=" + store,
+                        "WEIRLOG_ARCHIVE_INTERVAL_MS=100",
+                        "WEIRLOG_ARCHIVE_KEEP_MS=4000"));
+        cluster.create(
+                new NewTopic("archived", 1, 1, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0")));
+        try (var client = cluster.client();
+                var producer = client.producer()) {
+            producer.send(ProducerRecord.of("archived", "lost")).get(30, TimeUnit.SECONDS);
+            await(() -> Files.notExists(partition("archived").resolve("00000000000000000000.log")));
+            var own = store.resolve(
+                    client.admin().describeArchive(Optional.empty()).getFolder());
+            Files.move(own.resolve("topics"), folder.resolve("lost"));
         }
     }
 

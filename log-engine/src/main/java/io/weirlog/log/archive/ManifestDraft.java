@@ -159,14 +159,17 @@ public final class ManifestDraft {
         }
     }
 
-    /// Puts consecutive entries in the place of the whole objects or gaps that have their offsets.
+    /// Puts consecutive entries in the place of the whole objects or gaps that have their offsets. They keep
+    /// their age for retention.
     public void replace(List<Manifest.Entry> replacements, List<Manifest.EpochStart> itsEpochs) throws IOException {
-        var _ = remove(replacements
+        var removed = remove(replacements
                 .getFirst()
                 .object()
                 .offsets()
                 .span(replacements.getLast().object().offsets()));
-        replacements.forEach(this::add);
+        var ageStart =
+                removed.stream().mapToLong(entry -> entry.timeMillis(nowMillis)).max();
+        replacements.forEach(entry -> add(new Manifest.Entry(entry.object(), ageStart.orElse(entry.uploadedMillis()))));
         itsEpochs.forEach(this::addEpoch);
     }
 

@@ -7,14 +7,17 @@ import io.weirlog.log.BackfillSource;
 import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.TimestampAndOffset;
+import io.weirlog.log.archive.Loss;
 import io.weirlog.log.archive.ObjectFooter.Block;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.cache.IndexCache.OpenObject;
 import io.weirlog.record.BatchFormat;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /// One partition's archive as of one head. No call waits for the store. A call that needs it throws
@@ -26,7 +29,7 @@ public final class ArchivedLog implements BackfillSource {
     private final IndexCache indexes;
     private final BlockCache blocks;
     private final Downloads downloads;
-    private final int readAheadBlocks;
+    private final Consumer<Offset> losses;
 
     @FunctionalInterface
     private interface Query {
@@ -39,14 +42,14 @@ public final class ArchivedLog implements BackfillSource {
             IndexCache indexes,
             BlockCache blocks,
             Downloads downloads,
-            int readAheadBlocks) {
+            Consumer<Offset> losses) {
         this.name = name;
         this.head = head;
         this.manifestKey = head.manifestKey().orElseThrow();
         this.indexes = indexes;
         this.blocks = blocks;
         this.downloads = downloads;
-        this.readAheadBlocks = readAheadBlocks;
+        this.losses = losses;
     }
 
     /// Reads whole batches of one block, from the batch that holds `from`. The first may exceed `maxBytes`, and none
@@ -55,7 +58,9 @@ public final class ArchivedLog implements BackfillSource {
     public Read read(Offset from, int maxBytes, Offset upTo) throws IOException {
         var open = indexes.objectAt(name, from).orElse(null);
         if (open == null) {
-            throw startOpening(from, object -> loadBlock(object, from, false)).obstacle();
+            throw failed(
+                    from,
+                    startOpening(from, object -> loadBlock(object, from, false)).obstacle());
         }
         var footer = open.reader().footer();
         var rest = blocksFrom(open.reader(), from);
@@ -67,10 +72,7 @@ public final class ArchivedLog implements BackfillSource {
             readAhead(open, rest, slice.nextOffset());
             return new Read(slice, footer.abortedBetween(slice.baseOffset(), slice.nextOffset()));
         } catch (ArchiveReadException e) {
-            if (!open.manifestKey().equals(manifestKey)) {
-                indexes.forget(name, open); // An archive that was switched off and on has other objects.
-            }
-            throw e;
+            throw failed(from, e);
         }
     }
 
@@ -85,7 +87,7 @@ public final class ArchivedLog implements BackfillSource {
     public Extent extentAt(Offset offset) throws IOException {
         var open = indexes.objectAt(name, offset).orElse(null);
         if (open == null) {
-            throw startOpening(offset, _ -> {}).obstacle();
+            throw failed(offset, startOpening(offset, _ -> {}).obstacle());
         }
         var footer = open.reader().footer();
         var batchesEnd = footer.blocks().isEmpty()
@@ -95,6 +97,17 @@ public final class ArchivedLog implements BackfillSource {
                 .findFirst()
                 .map(block -> new Extent(block.start(), block.end(), block.sizeBytes(), block.latestTimestampMillis()))
                 .orElseGet(() -> new Extent(batchesEnd, footer.end(), 0, BatchFormat.NO_TIMESTAMP));
+    }
+
+    private IOException failed(Offset offset, IOException failure) {
+        // A repair, or switching the archive off and on, gives the offset another object.
+        indexes.objectAt(name, offset)
+                .filter(open -> !open.manifestKey().equals(manifestKey))
+                .ifPresent(open -> indexes.forget(name, open));
+        if (Loss.isCause(failure) || (failure.getCause() instanceof IOException cause && Loss.isCause(cause))) {
+            losses.accept(offset);
+        }
+        return failure;
     }
 
     private static List<Block> blocksFrom(ObjectReader object, Offset from) {
@@ -125,7 +138,7 @@ public final class ArchivedLog implements BackfillSource {
         // Small objects have one block each. After a large object, only the next one is near.
         int successors =
                 open.reader().footer().blocks().size() == 1 ? open.successors().size() : 1;
-        int count = Math.min(readAheadBlocks, rest.size() - 1 + successors);
+        int count = Math.min(indexes.readAheadBlocks(), rest.size() - 1 + successors);
         for (int i = 1; i <= count && !downloads.isBusy(); i++) {
             if (i < rest.size()) {
                 blocks.load(open.reader(), rest.get(i), true);
@@ -196,10 +209,19 @@ public final class ArchivedLog implements BackfillSource {
             return known.get().found();
         }
         Downloads.Work work = () -> {
-            var root = indexes.root(name, manifestKey);
-            var found =
-                    query.in(new TimeSearch(root, indexes::manifest, this::open, head.start(), decompressedBytesMax));
-            indexes.searches().put(key, head.end().value(), new IndexCache.Searched(found), 0);
+            var position = new AtomicReference<>(head.start());
+            TimeSearch.Opener opener = offset -> {
+                position.set(offset);
+                return open(offset);
+            };
+            try {
+                var root = indexes.root(name, manifestKey);
+                var found =
+                        query.in(new TimeSearch(root, indexes::manifest, opener, head.start(), decompressedBytesMax));
+                indexes.searches().put(key, head.end().value(), new IndexCache.Searched(found), 0);
+            } catch (IOException e) {
+                throw failed(Objects.requireNonNull(position.get()), e);
+            }
         };
         throw downloads.start(key, work).obstacle();
     }

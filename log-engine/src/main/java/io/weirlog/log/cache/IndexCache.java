@@ -44,6 +44,10 @@ final class IndexCache {
         this.searches = new MemoryCache<>(eighth);
     }
 
+    int readAheadBlocks() {
+        return readAheadBlocks;
+    }
+
     Optional<OpenObject> objectAt(String log, Offset offset) {
         return objects.ceiling(log, offset.value() + 1)
                 .filter(open -> !open.reader().footer().start().isAfter(offset));

@@ -4,6 +4,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
+import io.weirlog.log.cache.ArchiveReadException;
 import io.weirlog.log.cache.ArchivedLog;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
@@ -33,6 +34,9 @@ record ArchiveSource(ArchivedLog log, OffsetRange offsets) {
     RepairAnswer read(RepairRequest request) throws IOException {
         var wanted = request.range();
         try (var slice = log.read(wanted.from(), ANSWER_BYTES, wanted.to()).slice()) {
+            if (slice.isEmpty()) {
+                throw new ArchiveReadException("the archive has a gap at offset " + wanted.from(), null);
+            }
             var bytes = ByteBuffer.allocate(slice.length());
             slice.copyTo(bytes);
             bytes.flip();

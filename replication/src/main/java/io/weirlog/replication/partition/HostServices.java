@@ -30,6 +30,7 @@ public record HostServices(
         RepairQueue repairs,
         RepairQueue backfills,
         Supplier<Optional<ArchiveCache>> archive,
+        Supplier<ArchiveGuard> archiveGuard,
         KnownWatermarks watermarks,
         KeptTails tails,
         ReplicationStats stats) {

@@ -37,6 +37,9 @@ public final class LogMaintenance {
     private boolean retentionFails;
     private final DiskFailureHandler diskFailures;
     private @Nullable ArchiveDeletion archiveDeletion;
+    /// Resumes a repair that waits for the store's confirmation.
+    private Runnable resumeRepair = () -> {};
+
     /// The last head that retention has applied in full.
     private Optional<ArchiveHead> appliedHead = Optional.empty();
 
@@ -161,6 +164,40 @@ public final class LogMaintenance {
         return !published.highWatermark().isBefore(head.end());
     }
 
+    /// Returns how far the local copy of these offsets may be deleted now (A9). Only the head's offsets need the store.
+    Offset confirmedEnd(OffsetRange wanted) {
+        var head = host.assignment()
+                .archive()
+                .filter(known ->
+                        known.contents().isPresent() && wanted.overlaps(new OffsetRange(known.start(), known.end())));
+        if (head.isEmpty()) {
+            return wanted.to();
+        }
+        var archived = OffsetRange.of(
+                Math.max(wanted.from().value(), head.get().start().value()),
+                Math.min(wanted.to().value(), head.get().end().value()));
+        var end = services.archiveGuard()
+                .get()
+                .confirmedEnd(host.assignment().id(), archived, () -> host.later(this::confirmed));
+        return end.isBefore(archived.to()) ? end : wanted.to();
+    }
+
+    /// Returns whether a repair may delete these offsets. Otherwise `resume` runs once the store has confirmed more.
+    boolean isConfirmed(OffsetRange wanted, Runnable resume) {
+        boolean confirmed = confirmedEnd(wanted).equals(wanted.to());
+        resumeRepair = confirmed ? () -> {} : resume;
+        return confirmed;
+    }
+
+    private void confirmed() {
+        // A later tick applies it if the log is busy now.
+        appliedHead = Optional.empty();
+        applyLocally(clock.wallMillis());
+        var resume = resumeRepair;
+        resumeRepair = () -> {};
+        resume.run();
+    }
+
     /// The partition is let go.
     void release() {
         if (archiveDeletion != null) {
@@ -215,7 +252,7 @@ public final class LogMaintenance {
 
     /// Deletes damaged records that another replica has deleted or the archive has; returns whether they are gone.
     /// The start of a tiered partition stays: the other replica may have deleted only its local copy.
-    boolean deleteDamaged(Offset end) {
+    boolean deleteDamaged(Offset end, Runnable resume) {
         var tiered = log.current().filter(openLog -> openLog.tier().isEnabled());
         if (tiered.isEmpty()) {
             return deleteRecords(Optional.of(end)).resultNow() instanceof DeletionResult.Begins;
@@ -231,7 +268,9 @@ public final class LogMaintenance {
                 .map(OffsetRange::to)
                 .filter(segmentEnd -> !segmentEnd.isAfter(endMax))
                 .orElse(end);
-        return deleteLocally(openLog, start) instanceof DeletionResult.Begins;
+        var from = openLog.logStartOffset();
+        return (!start.isAfter(from) || isConfirmed(new OffsetRange(from, start), resume))
+                && deleteLocally(openLog, start) instanceof DeletionResult.Begins;
     }
 
     /// Lowers an offset to the end of this replica's committed records (T1).

@@ -237,6 +237,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
             return false;
         }
         log.open(openLog);
+        openLog.tier().setGuard(maintenance::confirmedEnd);
         repairs.watch(openLog.repair());
         // Of a log that is only opened anew it knows better itself.
         var highWatermark = published.highWatermark();

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// open     no damage is left                                  nothing
 ///          damage is left                                     another round after a pause; it serves the rest
 ///          another replica has deleted the lost offsets       a leader deletes it too
-///          they are archived, but the repair fails            the local copy is deleted
+///          they are archived, but the repair fails            the local copy is deleted, once the store has it (A9)
 ///          a complete replica contradicts a lost offset,      closed
 ///          or rewriting keeps meeting other damage
 /// closed   no damage is left                                  opened again, once it has left or is the last complete
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 ///          the leader does not reach the damaged offset       cut there, once it has left
 ///          the leader has deleted that offset                 deleted here too, once it has left
 ///          another replica has deleted it                     deleted here too, if this is the last complete one
-///          it is archived, but the archive fails              deleted here, once it has left or is the last complete
+///          it is archived, and the store has it               deleted here, once it has left or is the last complete
 ///          the leader declines                                replaced by an empty log, once it has left
 ///          eight rounds failed although nothing is lost       the same, after a LeaderCopyCheck
 ///          other damage is left                               another round after a pause
@@ -140,8 +140,7 @@ public final class RepairManager {
                 consent = Stream.concat(consent.stream(), given.stream())
                         .distinct()
                         .toList();
-                pace.hurry();
-                want();
+                hurry();
             });
         }
         return given;
@@ -194,6 +193,11 @@ public final class RepairManager {
 
     boolean needsTicks() {
         return isWanted;
+    }
+
+    private void hurry() {
+        pace.hurry();
+        want();
     }
 
     private void want() {
@@ -274,13 +278,18 @@ public final class RepairManager {
     /// A new leader may have missed its predecessor's last deletion. The other replica has deleted these records
     /// on request or by retention, so this loses nothing that the topic keeps.
     private void deleteBefore(Offset end) {
-        if (maintenance.deleteDamaged(end)) {
+        if (maintenance.deleteDamaged(end, this::hurry)) {
             deleted(end);
         }
     }
 
     /// An empty log in its place would lack the sound batches that follow, which a damaged leader may need.
     private void deleteBefore(Closed damaged, Offset end) {
+        var front = damaged.log().repair().segmentsOf(new OffsetRange(Offset.ZERO, end));
+        if (front.isPresent()
+                && !maintenance.isConfirmed(new OffsetRange(front.get().from(), end), this::hurry)) {
+            return;
+        }
         try {
             damaged.log().deleteRecordsBefore(end);
             closedIsRepaired = true;

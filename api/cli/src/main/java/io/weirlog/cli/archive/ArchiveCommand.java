@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ArchiveCheckCommand.class,
             ArchiveStatusCommand.class,
+            ArchiveRepairCommand.class,
             ArchiveFlushCommand.class,
             ArchiveListCommand.class,
             ArchiveCheckpointsCommand.class,

@@ -7,6 +7,7 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
 import io.weirlog.server.config.Units;
+import io.weirlog.server.status.ArchiveLosses;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.DescribeArchiveResponse;
 import io.weirlog.v1.PartitionArchiveStatus;
@@ -89,7 +90,7 @@ final class ArchiveStatusCommand extends ClientCommand {
     }
 
     private static String topics(List<TopicArchiveStatus> topics) {
-        var table = new TextTable("TOPIC", "ARCHIVED", "WAITING", "RECORDS", "FOR", "STATE");
+        var table = new TextTable("TOPIC", "ARCHIVED", "WAITING", "RECORDS", "FOR", "VERIFIED", "STATE");
         for (var one : topics) {
             table.row(
                     one.getTopic(),
@@ -97,6 +98,7 @@ final class ArchiveStatusCommand extends ClientCommand {
                     Units.showSize(one.getLagBytes()),
                     one.getLagRecords(),
                     one.getLag().getSeconds() + " s",
+                    one.hasVerificationAge() ? one.getVerificationAge().getSeconds() + " s ago" : "-",
                     state(one));
         }
         return table.toString();
@@ -121,14 +123,21 @@ final class ArchiveStatusCommand extends ClientCommand {
     }
 
     private static String state(TopicArchiveStatus topic) {
+        if (topic.getLossesCount() > 0) {
+            return "lost " + ArchiveLosses.place(topic.getLosses(0)) + (topic.getLossesCount() > 1 ? ", and more" : "");
+        }
         if (!topic.getProblem().isEmpty()) {
             return topic.getProblem();
         }
         if (topic.getOverduePartitions() > 0) {
             return Quantities.count(topic.getOverduePartitions(), "partition") + " overdue";
         }
+        if (!topic.getVerificationProblem().isEmpty()) {
+            return "not verified: " + topic.getVerificationProblem();
+        }
+        var ok = topic.getGivenUpRecords() == 0 ? "ok" : "ok; " + topic.getGivenUpRecords() + " given up";
         int unknown = topic.getPartitionCount() - topic.getReportedPartitions();
-        return unknown > 0 ? "no report for " + Quantities.count(unknown, "partition") : "ok";
+        return unknown > 0 ? "no report for " + Quantities.count(unknown, "partition") : ok;
     }
 
     private static JsonObject json(DescribeArchiveResponse archive) {
@@ -161,6 +170,9 @@ final class ArchiveStatusCommand extends ClientCommand {
         json.addProperty("lag_bytes", topic.getLagBytes());
         json.addProperty("lag_seconds", topic.getLag().getSeconds());
         json.addProperty("state", state(topic));
+        json.addProperty("verification_age_seconds", topic.getVerificationAge().getSeconds());
+        json.addProperty("given_up_records", topic.getGivenUpRecords());
+        json.add("losses", Json.array(topic.getLossesList(), ArchiveRepairCommand::lossJson));
         json.add("partitions", Json.array(topic.getPartitionsList(), ArchiveStatusCommand::json));
         return json;
     }

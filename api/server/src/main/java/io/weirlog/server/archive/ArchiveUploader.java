@@ -6,6 +6,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchiveKey;
+import io.weirlog.log.archive.Loss;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
@@ -64,6 +65,11 @@ public final class ArchiveUploader {
                     : Optional.empty();
         }
 
+        CompletableFuture<MetadataReply> commit(List<ArchiveRequest.HeadChange> changes) {
+            var id = new RequestId(new UUID(random.nextLong(), random.nextLong()));
+            return metadata.propose(new MetadataCommand.AlterArchive(id, new ArchiveRequest.Commit(changes)));
+        }
+
         Optional<PartitionView.Leading> leading(UploadRound.Target target) {
             return leading(target.partition(), target.epoch());
         }
@@ -77,6 +83,7 @@ public final class ArchiveUploader {
 
     private final UploadConfig config;
     private final Ports ports;
+    private final ArchiveVerifier verifier;
     private final Executor owner;
     private final Executor uploads;
     private final LogRateLimiter warnings = new LogRateLimiter(3, Duration.ofMinutes(1));
@@ -91,7 +98,9 @@ public final class ArchiveUploader {
 
     /// @param owner runs one task at a time
     /// @param uploads runs the steps that wait for the disk or the store
-    public ArchiveUploader(UploadConfig config, Ports ports, Executor owner, Executor uploads) {
+    public ArchiveUploader(
+            UploadConfig config, Ports ports, ArchiveVerifier verifier, Executor owner, Executor uploads) {
+        this.verifier = verifier;
         this.config = config;
         this.ports = ports;
         this.owner = owner;
@@ -191,6 +200,11 @@ public final class ArchiveUploader {
         var target = one.target();
         var image = ports.image().get();
         var head = image.archiveHead(target.partition());
+        var verification = verifier.machine(target.partition());
+        if (verification.filter(VerifyMachine::pausesUploads).isPresent()) {
+            return Optional.empty();
+        }
+        verification.ifPresent(machine -> one.machine().renew(machine.damagedBackupVersion()));
         return ports.leading(target)
                 .map(view -> LogFacts.of(
                         view, head, target.compacted(), ports.clock().trustedMillis()))
@@ -228,6 +242,9 @@ public final class ArchiveUploader {
                     .ifPresentOrElse(
                             head -> endRound(() -> commit(one, head)), () -> submit(uploads, () -> step(one, round)));
         } catch (IOException e) {
+            if (Loss.isCause(e)) {
+                verifier.readFailed(one.target().partition(), round.start());
+            }
             endRound(() -> failed(one, String.valueOf(e.getMessage())));
         } catch (RuntimeException | InternalError | LinkageError e) {
             // A page of a mapped index that cannot be read is an InternalError.
@@ -275,13 +292,8 @@ public final class ArchiveUploader {
         while (!commits.isEmpty() && batch.size() < MetadataLimits.HEADS_PER_COMMAND_MAX) {
             batch.add(commits.remove());
         }
-        var id =
-                new RequestId(new UUID(ports.random().nextLong(), ports.random().nextLong()));
-        var request =
-                new ArchiveRequest.Commit(batch.stream().map(Commit::change).toList());
         proposing = true;
-        var _ = ports.metadata()
-                .propose(new MetadataCommand.AlterArchive(id, request))
+        var _ = ports.commit(batch.stream().map(Commit::change).toList())
                 .whenComplete((reply, failure) -> submit(owner, () -> {
                     proposing = false;
                     if (reply instanceof MetadataReply.Batch answer) {
@@ -340,11 +352,11 @@ public final class ArchiveUploader {
                 image.index());
     }
 
-    private static void submit(Executor executor, Runnable task) {
+    static void submit(Executor executor, Runnable task) {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("an upload is abandoned, because the node stops", e);
+            LOG.debug("work on the archive is abandoned, because the node stops", e);
         }
     }
 }

@@ -51,7 +51,7 @@ record LogFacts(
         return view.log().lastStableOffset(view.highWatermark());
     }
 
-    private static boolean continues(PartitionLog log, ArchiveHead head) {
+    static boolean continues(PartitionLog log, ArchiveHead head) {
         if (log.logEndOffset().isBefore(head.end())) {
             return false;
         }

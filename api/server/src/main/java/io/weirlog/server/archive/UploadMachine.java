@@ -37,6 +37,7 @@ final class UploadMachine {
 
     private final UploadConfig config;
     private boolean busy;
+    private long damagedVersion = ArchiveHead.NO_VERSION;
     private long metadataIndexMin;
     private long retryMillis = Long.MIN_VALUE;
     private long tidyMillis = Long.MIN_VALUE;
@@ -108,7 +109,10 @@ final class UploadMachine {
                     + " topic, or switch remote.storage.enable off and on to give the backup up");
             return Optional.empty();
         }
-        if (!log.continuesArchive() || lacksDeletes(head, backup) || isBloated(head, backup)) {
+        if (!log.continuesArchive()
+                || lacksDeletes(head, backup)
+                || isBloated(head, backup)
+                || head.version() == damagedVersion) {
             return Optional.of(new Round(empty));
         }
         return roundIfDue(head, log, log.start().isAfter(head.start()), now);
@@ -189,6 +193,11 @@ final class UploadMachine {
         return head.flatMap(ArchiveHead::contents)
                 .map(contents -> Math.clamp(now.wallMillis() - contents.writtenMillis(), 0, config.intervalMillis()))
                 .orElse(config.intervalMillis());
+    }
+
+    /// Has the backup of a compacted topic uploaded anew while its head has this version.
+    void renew(long version) {
+        damagedVersion = version;
     }
 
     void started(LogFacts log, Now now) {

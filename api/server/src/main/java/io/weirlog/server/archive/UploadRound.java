@@ -46,6 +46,10 @@ final class UploadRound {
         this.end = base.end();
     }
 
+    Offset start() {
+        return base.start();
+    }
+
     /// Takes one blocking step.
     ///
     /// @return the head to commit, after the last step

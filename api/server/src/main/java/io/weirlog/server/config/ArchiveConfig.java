@@ -14,4 +14,10 @@ public record ArchiveConfig(
         Path cacheDir,
         long cacheBytes,
         int uploadThreads,
-        int readThreads) {}
+        int readThreads) {
+    /// Returns how often a leader compares a partition with the store: as often as sweeps run, within 1 s and 6 h.
+    public Duration verifyInterval() {
+        return Duration.ofMillis(
+                Math.clamp(keep.toMillis() / 4, 1_000, Duration.ofHours(6).toMillis()));
+    }
+}

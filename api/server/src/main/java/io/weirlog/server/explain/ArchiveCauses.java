@@ -8,11 +8,12 @@ import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.TopicArchiveStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds the brokers that cannot use the archive's store, and the uploads that are overdue.
+/// Finds the brokers that cannot use the archive's store, the uploads that are overdue, and lost objects.
 public final class ArchiveCauses {
     private static final int TOPICS_MAX = 10;
 
@@ -30,7 +31,7 @@ public final class ArchiveCauses {
                         new BrokerId(broker.getBrokerId()),
                         Duration.ofMillis(ProtoTimes.millis(broker.getCheckpointAge()))));
         return Stream.concat(
-                        Stream.concat(failing(answers), checkpoint), behind(answers.archiveLags().values().stream()))
+                        Stream.concat(failing(answers), checkpoint), ofTopics(answers.archiveLags().values().stream()))
                 .toList();
     }
 
@@ -53,7 +54,7 @@ public final class ArchiveCauses {
                 .filter(one ->
                         topic.partitions().stream().anyMatch(led -> led.leader().equals(Optional.of(one.broker()))))
                 .map(one -> new ArchiveFinding.StoreFails(one.broker(), "", one.since()));
-        return Stream.concat(leaders, behind(lag)).toList();
+        return Stream.concat(leaders, ofTopics(lag)).toList();
     }
 
     /// Returns notices for a health check. They are no problems: an outage of the store must not stop a rolling
@@ -91,15 +92,32 @@ public final class ArchiveCauses {
                                 : Optional.empty()));
     }
 
-    private static Stream<ArchiveFinding> behind(Stream<TopicArchiveStatus> topics) {
-        return topics.filter(topic ->
-                        topic.getOverduePartitions() > 0 || !topic.getProblem().isEmpty())
-                .sorted(ArchiveReporter.WORST_FIRST)
+    private static Stream<ArchiveFinding> ofTopics(Stream<TopicArchiveStatus> topics) {
+        return topics.sorted(ArchiveReporter.WORST_FIRST)
+                .map(ArchiveCauses::findings)
+                .filter(found -> !found.isEmpty())
                 .limit(TOPICS_MAX)
-                .map(topic -> new ArchiveFinding.Behind(
-                        topic.getTopic(),
-                        topic.getLagBytes(),
-                        Duration.ofMillis(ProtoTimes.millis(topic.getLag())),
-                        topic.getProblem()));
+                .flatMap(List::stream);
+    }
+
+    private static List<ArchiveFinding> findings(TopicArchiveStatus topic) {
+        var findings = new ArrayList<ArchiveFinding>();
+        if (topic.getLossesCount() > 0) {
+            findings.add(new ArchiveFinding.Lost(topic.getTopic(), topic.getLosses(0)));
+        }
+        if (topic.getOverduePartitions() > 0 || !topic.getProblem().isEmpty()) {
+            findings.add(new ArchiveFinding.Behind(
+                    topic.getTopic(),
+                    topic.getLagBytes(),
+                    Duration.ofMillis(ProtoTimes.millis(topic.getLag())),
+                    topic.getProblem()));
+        }
+        if (!topic.getVerificationProblem().isEmpty()) {
+            findings.add(new ArchiveFinding.Unverified(
+                    topic.getTopic(),
+                    Duration.ofMillis(ProtoTimes.millis(topic.getVerificationAge())),
+                    topic.getVerificationProblem()));
+        }
+        return findings;
     }
 }

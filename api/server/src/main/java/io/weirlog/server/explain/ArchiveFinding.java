@@ -1,10 +1,11 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.v1.ArchiveLoss;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Records or metadata do not reach the archive.
+/// Records or metadata do not reach the archive, or it has lost some.
 public sealed interface ArchiveFinding extends Finding {
     @Override
     default Optional<Since> since() {
@@ -18,6 +19,11 @@ public sealed interface ArchiveFinding extends Finding {
 
     /// @param problem the failure of an upload; empty if none failed
     record Behind(String topic, long bytes, Duration lag, String problem) implements ArchiveFinding {}
+
+    /// @param loss the topic's first
+    record Lost(String topic, ArchiveLoss loss) implements ArchiveFinding {}
+
+    record Unverified(String topic, Duration age, String problem) implements ArchiveFinding {}
 
     record CheckpointOverdue(BrokerId broker, Duration age) implements ArchiveFinding {}
 }

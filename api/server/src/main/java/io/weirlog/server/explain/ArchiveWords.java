@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import io.weirlog.server.config.Units;
+import io.weirlog.server.status.ArchiveLosses;
 import io.weirlog.v1.FindingKind;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,8 @@ final class ArchiveWords {
                                 : "Remove the cause before the disks fill up. The leader repeats the upload.",
                         List.of(Commands.weirlog("archive status", topic)),
                         Map.of("topic", topic));
+            case ArchiveFinding.Lost lost -> lost(lost);
+            case ArchiveFinding.Unverified unverified -> unverified(unverified);
             case ArchiveFinding.CheckpointOverdue(var broker, var age) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_ARCHIVE_CHECKPOINT_OVERDUE,
@@ -51,5 +54,30 @@ final class ArchiveWords {
                         List.of(Commands.weirlog("archive status")),
                         Map.of("broker_id", broker.toString()));
         };
+    }
+
+    private static FindingText lost(ArchiveFinding.Lost lost) {
+        var loss = lost.loss();
+        return new FindingText(
+                FindingKind.FINDING_KIND_ARCHIVE_LOSS,
+                "The archive of topic " + lost.topic() + " has lost " + ArchiveLosses.place(loss) + ".",
+                "The broker reports: " + loss.getProblem() + ".",
+                "Bring the object back, or let all replicas try a repair. If none has the records, add --give-up.",
+                List.of(Commands.weirlog(
+                        "archive repair --partition " + loss.getPartition() + " --offset "
+                                + loss.getOffsets().getStartOffset(),
+                        lost.topic())),
+                Map.of("topic", lost.topic(), "partition", Integer.toString(loss.getPartition())));
+    }
+
+    private static FindingText unverified(ArchiveFinding.Unverified finding) {
+        return new FindingText(
+                FindingKind.FINDING_KIND_ARCHIVE_UNVERIFIED,
+                "The archive of topic " + finding.topic() + " has not been verified or repaired for "
+                        + Words.time(finding.age()) + ".",
+                "The last attempt did not finish in " + finding.problem() + ".",
+                "Run `weirlog archive check` with the leader's configuration.",
+                List.of(Commands.weirlog("archive repair", finding.topic())),
+                Map.of("topic", finding.topic()));
     }
 }

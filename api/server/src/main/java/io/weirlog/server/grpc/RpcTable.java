@@ -150,6 +150,7 @@ public final class RpcTable {
                 cluster(ClusterServiceGrpc.getDescribeArchiveMethod(), Rpc.Kind.MONITORING, DESCRIBE),
                 cluster(ClusterServiceGrpc.getListClientsMethod(), Rpc.Kind.MONITORING, DESCRIBE),
                 cluster(ClusterServiceGrpc.getScrubTopicMethod(), Rpc.Kind.CHANGING, ALTER),
+                cluster(ClusterServiceGrpc.getRepairArchiveMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getDrainBrokerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getAlterCordonMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(ClusterServiceGrpc.getAlterReplicaDirectoriesMethod(), Rpc.Kind.CHANGING, ALTER),

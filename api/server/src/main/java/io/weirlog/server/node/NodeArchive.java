@@ -14,6 +14,7 @@ import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.Timers;
 import io.weirlog.server.archive.ArchiveUploader;
+import io.weirlog.server.archive.ArchiveVerifier;
 import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.restore.ArchiveFlush;
 import io.weirlog.server.restore.FolderOwnership;
@@ -56,6 +57,7 @@ final class NodeArchive implements AutoCloseable {
     private final Executor uploads;
     /// Runs the requests for which readers wait, so that uploads never delay them.
     private final Executor downloads;
+    private volatile Optional<ArchiveVerifier> verifier = Optional.empty();
     private volatile Optional<UploadFlushes.Local> uploading = Optional.empty();
 
     NodeArchive(
@@ -133,8 +135,8 @@ final class NodeArchive implements AutoCloseable {
         return store;
     }
 
-    /// Begins to upload the partitions that this broker leads.
-    void startUploads(BrokerMetadata metadata, ReplicaManager partitions, ReplicationClock clock) {
+    /// Begins to upload and verify the partitions that this broker leads.
+    void startUploads(BrokerId self, BrokerMetadata metadata, ReplicaManager partitions, ReplicationClock clock) {
         var settings = devices.uploads();
         var ports = new ArchiveUploader.Ports(
                 store,
@@ -143,7 +145,16 @@ final class NodeArchive implements AutoCloseable {
                 partitions::view,
                 clock,
                 new Random(ThreadLocalRandom.current().nextLong()));
-        var started = new ArchiveUploader(settings, ports, timer, uploads);
+        var verifying = new ArchiveVerifier(
+                new ArchiveVerifier.Setup(
+                        self, settings, config.verifyInterval().toMillis(), ownership::isOwner),
+                ports,
+                timer,
+                pool("weirlog-verify-", ArchiveVerifier.THREADS));
+        verifier = Optional.of(verifying);
+        var _ = Scheduler.nowAndEvery(
+                Duration.ofMillis(settings.tickMillis()), timer, "archive-verification", verifying::tick);
+        var started = new ArchiveUploader(settings, ports, verifying, timer, uploads);
         var risk =
                 new ArchiveRisk(ports.image(), ports.views(), folder -> ArchiveFlush.checkpointIndexes(store, folder));
         uploading = Optional.of(new UploadFlushes.Local(started, risk));
@@ -162,12 +173,17 @@ final class NodeArchive implements AutoCloseable {
                 () -> ownership.failure().or(metered::failure),
                 ownership::status,
                 uploading().uploader()::lags,
+                verifier.orElseThrow()::health,
                 uploading().risk());
     }
 
     /// Exists after [#startUploads].
     UploadFlushes.Local uploading() {
         return uploading.orElseThrow();
+    }
+
+    Optional<ArchiveVerifier> verifier() {
+        return verifier;
     }
 
     ArchiveCache openCache(MeterRegistry registry) {
@@ -177,6 +193,7 @@ final class NodeArchive implements AutoCloseable {
                 config.cacheDir(),
                 devices.cache(),
                 new ArchiveCache.Scheduling(downloads, timer, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+        verifier.ifPresent(verifying -> cache.onLoss(verifying::readFailed));
         Gauge.builder("weirlog.archive.cache.bytes", cache::sizeBytes)
                 .description("The disk space of cached archived records")
                 .register(registry);

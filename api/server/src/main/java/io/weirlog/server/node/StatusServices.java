@@ -27,6 +27,7 @@ import io.weirlog.server.status.BrokerApi;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.server.status.BrokerReporter;
 import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.LocalArchiveRepairs;
 import io.weirlog.server.status.LocalLoad;
 import io.weirlog.server.status.LocalObservations;
 import io.weirlog.server.status.LocalQuotaUse;
@@ -163,7 +164,15 @@ final class StatusServices implements BrokerPart {
                 broker.devices::isLate,
                 timers));
         return new LocalObservations(
-                partitions, reserve, rates, broker.history, limits.connections().clients(), quotaUse, load, delayed);
+                partitions,
+                reserve,
+                rates,
+                broker.history,
+                limits.connections().clients(),
+                quotaUse,
+                load,
+                delayed,
+                new LocalArchiveRepairs(broker.storage.archive().flatMap(NodeArchive::verifier)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CommittedRead;
 import io.weirlog.log.DamagedLogException;
+import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.PartitionLog;
@@ -67,6 +68,9 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             }
             // Kafka's clients get past a gap only with the batch behind it (KAFKA-15388).
             from = read.slice().nextOffset();
+            if (from.equals(upTo) && from.equals(head.get().end())) {
+                return new CommittedRead(finalGap(head.get()), stable, List.of());
+            }
         }
     }
 
@@ -94,6 +98,14 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             }
             case READ_COMMITTED -> local.readCommitted(from, maxBytes, watermark);
         };
+    }
+
+    /// No batch follows the last records of a partition if they were given up. An empty one takes readers to the end.
+    private ReadResult finalGap(ArchiveHead head) {
+        var last = head.end().plus(-1);
+        var batch =
+                EmptyBatch.of(last.value(), head.end().value(), head.lastEpoch().orElse(epoch));
+        return new ReadResult.Slice(LogSlice.ofCopy(batch, last, head.end()));
     }
 
     /// See [PartitionLog#endOffsetForEpoch]. The log forgets the epochs before its start.

@@ -9,6 +9,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.archive.ArchiveHealth;
 import io.weirlog.server.archive.ArchiveLag;
 import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.partition.TopicLookup;
@@ -26,7 +27,9 @@ import java.util.stream.Stream;
 public final class ArchiveReporter implements AutoCloseable {
     public static final int TOPICS_MAX = 1000;
     public static final Comparator<TopicArchiveStatus> WORST_FIRST = Comparator.comparing(
-                    (TopicArchiveStatus topic) -> topic.getProblem().isEmpty())
+                    (TopicArchiveStatus topic) -> topic.getLossesCount() == 0)
+            .thenComparing(topic -> topic.getProblem().isEmpty()
+                    && topic.getVerificationProblem().isEmpty())
             .thenComparing(TopicArchiveStatus::getLag, Durations.comparator().reversed())
             .thenComparing(TopicArchiveStatus::getTopic);
 
@@ -48,7 +51,12 @@ public final class ArchiveReporter implements AutoCloseable {
             Supplier<Optional<StoreFailure>> failure,
             Supplier<BrokerArchiveStatus> folder,
             Supplier<List<ArchiveLag>> lags,
+            Supplier<List<ArchiveHealth>> health,
             ArchiveRisk risk) {
+        VerificationReport verification() {
+            return new VerificationReport(config, health);
+        }
+
         boolean isOverdue(ArchiveLag lag) {
             return lag.behindMillis() > 2 * config.interval().toMillis() + GRACE_MILLIS;
         }
@@ -69,6 +77,7 @@ public final class ArchiveReporter implements AutoCloseable {
     }
 
     private void measure(Source archive) {
+        archive.verification().measure(meters);
         var lags = archive.lags();
         meters.gauge(
                 "weirlog.archive.at.risk.records",
@@ -88,13 +97,13 @@ public final class ArchiveReporter implements AutoCloseable {
                         / 1e3);
         meters.gauge(
                 "weirlog.archive.overdue",
-                "Uploads that should have finished",
+                "Uploads and verifications that should have finished",
                 () -> lags.get().stream().filter(archive::isOverdue).count(),
                 "kind",
                 "partition");
         meters.gauge(
                 "weirlog.archive.overdue",
-                "Uploads that should have finished",
+                "Uploads and verifications that should have finished",
                 () -> broker().getCheckpointOverdue() ? 1 : 0,
                 "kind",
                 "checkpoint");
@@ -175,12 +184,15 @@ public final class ArchiveReporter implements AutoCloseable {
                     .map(TopicImage::name)
                     .ifPresent(name -> byName.merge(name, status.setTopic(name).build(), ArchiveReporter::sum));
         }
+        archive.verification()
+                .statuses(image)
+                .forEach(status -> byName.merge(status.getTopic(), status, ArchiveReporter::sum));
         return byName.values().stream().sorted(WORST_FIRST).limit(TOPICS_MAX).toList();
     }
 
     /// Combines the lags of different partitions of one topic.
     static TopicArchiveStatus sum(TopicArchiveStatus one, TopicArchiveStatus other) {
-        return one.toBuilder()
+        return VerificationReport.sum(one, other)
                 .setReportedPartitions(one.getReportedPartitions() + other.getReportedPartitions())
                 .setLagRecords(one.getLagRecords() + other.getLagRecords())
                 .setLagBytes(one.getLagBytes() + other.getLagBytes())

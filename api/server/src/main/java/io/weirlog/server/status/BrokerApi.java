@@ -68,6 +68,10 @@ public final class BrokerApi {
                 .unary(BrokerServiceGrpc.getObserveBrokerMethod(), this::observeBroker)
                 .unary(BrokerServiceGrpc.getReadHistoryMethod(), this::readHistory)
                 .unary(BrokerServiceGrpc.getScrubReplicasMethod(), this::scrubReplicas)
+                .unary(BrokerServiceGrpc.getVerifyArchiveMethod(), request -> {
+                    identity.require(request.getCaller());
+                    return observations.archiveRepairs().answer(request);
+                })
                 .unary(BrokerServiceGrpc.getReadForRepairMethod(), this::readForRepair)
                 .unary(BrokerServiceGrpc.getSkipLostMethod(), this::skipLost)
                 .unary(BrokerServiceGrpc.getMoveReplicasMethod(), this::moveReplicas)

@@ -11,12 +11,15 @@ import io.weirlog.internal.v1.ReadHistoryRequest;
 import io.weirlog.internal.v1.ReadHistoryResponse;
 import io.weirlog.internal.v1.ReplicaDirectory;
 import io.weirlog.internal.v1.ScrubReplicasRequest;
+import io.weirlog.internal.v1.VerifyArchiveRequest;
+import io.weirlog.internal.v1.VerifyArchiveResponse;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.v1.BrokerScrub;
+import io.weirlog.v1.RepairArchiveRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -120,6 +123,21 @@ public final class BrokerObservations {
                                 .addAllPartitions(replicas.getOrDefault(broker, List.of()))
                                 .build())
                         .getScrub());
+    }
+
+    /// Starts a repair of the archive at each broker that does not know its id yet, and collects the progress.
+    public CompletableFuture<BrokerFanOut.Answers<VerifyArchiveResponse>> repairArchive(
+            MetadataImage image, TopicId topic, RepairArchiveRequest repair, Collection<BrokerId> brokers) {
+        var request = VerifyArchiveRequest.newBuilder()
+                .setTopicId(Uuids.bytes(topic))
+                .setRequest(repair)
+                .build();
+        return fanOut.ask(
+                image,
+                brokers::contains,
+                () -> own.archiveRepairs().answer(request),
+                (service, broker) -> service.verifyArchive(
+                        request.toBuilder().setCaller(identity.callerTo(broker)).build()));
     }
 
     /// Starts moves between the data directories of one broker. Empty if that does not answer.

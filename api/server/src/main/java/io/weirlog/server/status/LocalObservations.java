@@ -38,6 +38,7 @@ public final class LocalObservations {
     private final LocalQuotaUse quotas;
     private final LocalLoad load;
     private final DelayedCounts delayed;
+    private final LocalArchiveRepairs archiveRepairs;
 
     public LocalObservations(
             ReplicaManager partitions,
@@ -47,7 +48,8 @@ public final class LocalObservations {
             ConnectedClients clients,
             LocalQuotaUse quotas,
             LocalLoad load,
-            DelayedCounts delayed) {
+            DelayedCounts delayed,
+            LocalArchiveRepairs archiveRepairs) {
         this.partitions = partitions;
         this.reserve = reserve;
         this.rates = rates;
@@ -56,6 +58,7 @@ public final class LocalObservations {
         this.quotas = quotas;
         this.load = load;
         this.delayed = delayed;
+        this.archiveRepairs = archiveRepairs;
     }
 
     ObserveBrokerResponse of(Observed observed) {
@@ -101,6 +104,10 @@ public final class LocalObservations {
                         .setIndexOnly(finding.found().kind() == ScrubFinding.Kind.INDEX)
                         .setMessage(finding.found().problem()));
         return scrub.build();
+    }
+
+    LocalArchiveRepairs archiveRepairs() {
+        return archiveRepairs;
     }
 
     LocalDirectories directories() {

@@ -59,6 +59,7 @@ import java.util.stream.Stream;
 /// One broker's uploader with real logs and the real metadata machine, in one thread and with a manual clock.
 final class UploadScene implements ReplicationClock {
     static final long INTERVAL = 1_000;
+    static final long VERIFY_INTERVAL = 100_000;
     static final int ROUND_BYTES = 500;
     static final BrokerId BROKER = new BrokerId(1);
 
@@ -71,6 +72,9 @@ final class UploadScene implements ReplicationClock {
     boolean controllersAway;
     boolean answersLost;
     ArchiveUploader uploader;
+    ArchiveVerifier verifier;
+    boolean verifies;
+    boolean ownsFolder = true;
 
     private final Random random = new Random(1);
     private final Queue<Runnable> owner = new ArrayDeque<>();
@@ -91,7 +95,7 @@ final class UploadScene implements ReplicationClock {
                     config));
             logs.getLast().beginEpoch(epoch());
         }
-        uploader = newUploader();
+        startArchive();
     }
 
     static UploadScene of(String... configs) throws IOException {
@@ -106,13 +110,15 @@ final class UploadScene implements ReplicationClock {
         return new NewTopic("t", new TopicId(request().value()), partitions, 1, all);
     }
 
-    private ArchiveUploader newUploader() {
+    private void startArchive() {
         var ports = new ArchiveUploader.Ports(store, this::propose, this::image, this::view, this, random);
-        return new ArchiveUploader(
-                new UploadConfig(INTERVAL, ROUND_BYTES, 200, 3, 2, new Backoff(10, 100)),
+        var config = new UploadConfig(INTERVAL, ROUND_BYTES, 200, 3, 2, new Backoff(10, 100));
+        verifier = new ArchiveVerifier(
+                new ArchiveVerifier.Setup(BROKER, config, VERIFY_INTERVAL, () -> ownsFolder),
                 ports,
                 owner::add,
                 uploads::add);
+        uploader = new ArchiveUploader(config, ports, verifier, owner::add, uploads::add);
     }
 
     Optional<PartitionView> view(TopicPartition id) {
@@ -144,7 +150,7 @@ final class UploadScene implements ReplicationClock {
             log.beginEpoch(epoch());
         }
         epochStart = log().logEndOffset();
-        uploader = newUploader();
+        startArchive();
     }
 
     /// Advances the clock, and runs one tick with all the work that follows from it.
@@ -164,6 +170,9 @@ final class UploadScene implements ReplicationClock {
 
     void tick(long millis) {
         nowMillis += millis;
+        if (verifies) {
+            verifier.tick();
+        }
         uploader.tick();
         runOwner();
     }

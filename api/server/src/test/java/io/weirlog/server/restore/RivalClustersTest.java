@@ -86,6 +86,20 @@ class RivalClustersTest {
     }
 
     @Test
+    void aColdCopyThatKeepsItsOwnHeadRebuildsTheSweptManifest() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        archiveMore(BRIEFLY);
+        try (var copy = start("copy", BRIEFLY)) {
+            awaitStopped(copy, "another history");
+            copy.client().backups().resume(false, TIMEOUT);
+            write(copy.client(), "x", 0, 5);
+            scene.awaitBackup(copy.client(), "x");
+            assertEquals(15, records(copy.client(), "x").size());
+        }
+    }
+
+    @Test
     void theUploadsOfTheLostHistoryAreReadableAfterForceSingle() throws Exception {
         archiveTen("x");
         copy("old/metadata", "metadata");

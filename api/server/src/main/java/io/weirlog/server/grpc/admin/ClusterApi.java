@@ -75,6 +75,7 @@ public final class ClusterApi {
     private final HistoryCalls history;
     private final ObservationCalls observations;
     private final TopicScrubs scrubs;
+    private final ArchiveRepairs archiveRepairs;
     private final DirectoryCalls directories;
 
     /// @param notices what is good to know of this node
@@ -96,6 +97,7 @@ public final class ClusterApi {
         this.observations = new ObservationCalls(topics, observations);
         this.directories = new DirectoryCalls(topics, observations, requests);
         this.scrubs = new TopicScrubs(topics, observations);
+        this.archiveRepairs = new ArchiveRepairs(topics, observations);
     }
 
     public ServerServiceDefinition definition() {
@@ -111,6 +113,7 @@ public final class ClusterApi {
                         new ArchiveDescriptions(topics, snapshots.reports())::describe)
                 .async(ClusterServiceGrpc.getListClientsMethod(), observations::listClients)
                 .async(ClusterServiceGrpc.getScrubTopicMethod(), scrubs::scrub)
+                .async(ClusterServiceGrpc.getRepairArchiveMethod(), archiveRepairs::repair)
                 .async(ClusterServiceGrpc.getDrainBrokerMethod(), this::drainBroker)
                 .async(ClusterServiceGrpc.getAlterCordonMethod(), directories::alterCordon)
                 .async(ClusterServiceGrpc.getAlterReplicaDirectoriesMethod(), directories::alterReplicaDirectories)

@@ -7,14 +7,17 @@ import {table} from '../js/table.js';
 
 /**
  * @typedef {{topic: string, partition_count: number, reported_partitions?: number, overdue_partitions?: number,
- *   size_bytes?: string, lag_bytes?: string, lag?: string, problem?: string}} Topic
+ *   size_bytes?: string, lag_bytes?: string, lag?: string, problem?: string, losses?: {problem: string}[],
+ *   verification_age?: string, verification_problem?: string}} Topic
  * @typedef {{folder?: string, brokers?: {url?: string}[], topics?: Topic[], omitted_topics?: number}} Archive
  */
 
 const ROWS_MAX = 20;
 
 /** @type {(topic: Topic) => unknown} */
-const state = topic => topic.problem ? span({class: 'tag bad', title: topic.problem}, 'failing')
+const state = topic => topic.losses?.[0] ? span({class: 'tag bad', title: topic.losses[0].problem}, 'records lost')
+  : topic.verification_problem ? span({class: 'tag warn', title: topic.verification_problem}, 'unverified')
+  : topic.problem ? span({class: 'tag bad', title: topic.problem}, 'failing')
   : topic.overdue_partitions ? span({class: 'tag warn'}, 'overdue')
     : number(topic.reported_partitions) < topic.partition_count ? span({class: 'tag warn'}, 'unknown')
       : span({class: 'tag good'}, 'ok');
@@ -31,6 +34,8 @@ const overview = ({folder, brokers = [], topics = [], omitted_topics: omitted = 
       {title: 'Archived', cell: one => bytes(one.size_bytes), number: true},
       {title: 'Waiting', cell: one => bytes(one.lag_bytes), number: true, wide: true},
       {title: 'For', cell: one => duration(seconds(one.lag) ?? 0), number: true, wide: true},
+      {title: 'Verified', cell: one => one.verification_age && `${duration(seconds(one.verification_age) ?? 0)} ago`,
+        number: true, wide: true},
     ],
   }),
   topics.length > ROWS_MAX && p({class: 'faint'}, `These are the ${ROWS_MAX} topics that are furthest behind.`));

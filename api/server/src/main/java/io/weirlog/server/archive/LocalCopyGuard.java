@@ -1,0 +1,154 @@
+package io.weirlog.server.archive;
+
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.archive.ArchiveCheck;
+import io.weirlog.replication.partition.ArchiveGuard;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets a replica delete archived records only after this broker has just read the manifest and the footers of their
+/// objects (A9). The metadata may be older than the store, and the store may have lost an object since its upload.
+final class LocalCopyGuard implements ArchiveGuard {
+    static final int CHECKS_MAX = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalCopyGuard.class);
+
+    /// The replica is woken at once, so this only has to outlast a busy disk.
+    private static final long VALID_MILLIS = 10_000;
+
+    private record Question(OffsetRange offsets, Runnable confirmed) {}
+
+    private record Confirmation(OffsetRange offsets, long expiryMillis) {}
+
+    private record Delay(int failures, long endMillis) {}
+
+    private final ArchiveVerifier verifier;
+    private final ArchiveVerifier.Setup setup;
+    private final ArchiveUploader.Ports ports;
+    private final Executor owner;
+    private final Executor workers;
+    private final Map<TopicPartition, Confirmation> confirmations = new ConcurrentHashMap<>();
+
+    /// Each partition with a question is waiting, being checked or delayed. Only the owner uses these.
+    private final Map<TopicPartition, Question> questions = new HashMap<>();
+
+    private final SequencedMap<TopicPartition, Integer> waitingWithFailures = new LinkedHashMap<>();
+    private final Map<TopicPartition, Delay> delayed = new LinkedHashMap<>();
+    private int checks;
+
+    LocalCopyGuard(
+            ArchiveVerifier verifier,
+            ArchiveVerifier.Setup setup,
+            ArchiveUploader.Ports ports,
+            Executor owner,
+            Executor workers) {
+        this.verifier = verifier;
+        this.setup = setup;
+        this.ports = ports;
+        this.owner = owner;
+        this.workers = workers;
+    }
+
+    @Override
+    public Offset confirmedEnd(TopicPartition id, OffsetRange wanted, Runnable confirmed) {
+        var known = confirmations.get(id);
+        var end = known != null && isValid(known) && known.offsets().contains(wanted.from())
+                ? known.offsets().to()
+                : wanted.from();
+        if (!end.isBefore(wanted.to())) {
+            return wanted.to();
+        }
+        owner.execute(() -> ask(id, new Question(wanted, confirmed)));
+        return end;
+    }
+
+    private boolean isValid(Confirmation confirmation) {
+        return verifier.nowMillis() < confirmation.expiryMillis()
+                && setup.ownsFolder().getAsBoolean();
+    }
+
+    private void ask(TopicPartition id, Question question) {
+        if (questions.put(id, question) == null) {
+            waitingWithFailures.put(id, 0);
+            startChecks();
+        }
+    }
+
+    void tick() {
+        confirmations
+                .entrySet()
+                .removeIf(one -> !isValid(one.getValue())
+                        || verifier.needs(one.getKey(), one.getValue().offsets()));
+        delayed.forEach((id, delay) -> {
+            if (verifier.nowMillis() >= delay.endMillis()) {
+                waitingWithFailures.put(id, delay.failures());
+            }
+        });
+        delayed.keySet().removeAll(waitingWithFailures.keySet());
+        startChecks();
+    }
+
+    private void startChecks() {
+        while (checks < CHECKS_MAX && !waitingWithFailures.isEmpty()) {
+            var next = waitingWithFailures.pollFirstEntry();
+            var id = next.getKey();
+            var offsets = Objects.requireNonNull(questions.get(id)).offsets();
+            var head = ports.image().get().archiveHead(id);
+            if (head.isEmpty() || ports.views().apply(id).isEmpty()) {
+                questions.remove(id);
+            } else if (!setup.ownsFolder().getAsBoolean()
+                    || head.get().end().isBefore(offsets.to())
+                    || verifier.needs(id, offsets)) {
+                delayed.put(id, new Delay(next.getValue(), verifier.nowMillis()));
+            } else {
+                checks++;
+                workers.execute(() -> {
+                    boolean stored = isStored(id, head.get(), offsets);
+                    owner.execute(() -> checked(id, offsets, stored, next.getValue()));
+                });
+            }
+        }
+    }
+
+    private boolean isStored(TopicPartition id, ArchiveHead head, OffsetRange offsets) {
+        var sound = new AtomicBoolean(true);
+        ArchiveCheck.Listener listener = loss -> {
+            sound.set(false);
+            verifier.readFailed(id, loss.offsets().from());
+        };
+        try {
+            new ArchiveCheck(ports.store(), ArchiveCheck.Depth.FOOTERS, listener).run(head, offsets);
+            return sound.get();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("{} keeps its archived records, because the store fails", id, e);
+            return false;
+        }
+    }
+
+    private void checked(TopicPartition id, OffsetRange offsets, boolean stored, int failures) {
+        checks--;
+        if (stored && !verifier.needs(id, offsets)) {
+            confirmations.put(id, new Confirmation(offsets, verifier.nowMillis() + VALID_MILLIS));
+            Objects.requireNonNull(questions.remove(id)).confirmed().run();
+        } else {
+            delayed.put(
+                    id,
+                    new Delay(
+                            failures + 1,
+                            verifier.nowMillis() + setup.uploads().retry().millis(failures)));
+        }
+        startChecks();
+    }
+}

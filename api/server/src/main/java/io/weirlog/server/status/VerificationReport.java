@@ -1,0 +1,85 @@
+package io.weirlog.server.status;
+
+import com.google.protobuf.util.Durations;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.MeterSet;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.archive.ArchiveHealth;
+import io.weirlog.server.config.ArchiveConfig;
+import io.weirlog.v1.TopicArchiveStatus;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Reports the losses that a broker has found in the store, and how long ago it has looked.
+record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> partitions) {
+    private static final int LOSSES_MAX = 3;
+
+    /// Allows for the comparison itself where intervals are short.
+    private static final long GRACE_MILLIS = 10_000;
+
+    void measure(MeterSet meters) {
+        meters.gauge(
+                "weirlog.archive.lost.records",
+                "Archived offsets whose objects are missing or damaged, and not repaired",
+                () -> partitions.get().stream()
+                        .flatMap(one -> one.losses().stream())
+                        .mapToLong(loss -> loss.offsets().to().value()
+                                - loss.offsets().from().value())
+                        .sum());
+        meters.gauge(
+                "weirlog.archive.verification.age.seconds",
+                "The longest time for which a led partition was not compared with the store",
+                () -> partitions.get().stream()
+                                .mapToLong(ArchiveHealth::ageMillis)
+                                .max()
+                                .orElse(0)
+                        / 1e3);
+        meters.gauge(
+                "weirlog.archive.overdue",
+                "Uploads and verifications that should have finished",
+                () -> partitions.get().stream().filter(this::isOverdue).count(),
+                "kind",
+                "verification");
+    }
+
+    private boolean isOverdue(ArchiveHealth health) {
+        return health.ageMillis() > 2 * config.verifyInterval().toMillis() + GRACE_MILLIS;
+    }
+
+    /// Returns one status for each partition that this broker leads or has found losses in.
+    Stream<TopicArchiveStatus> statuses(MetadataImage image) {
+        return partitions.get().stream()
+                .filter(one -> one.leads() || !one.losses().isEmpty())
+                .flatMap(
+                        one -> image.topic(one.partition().topicId()).map(topic -> status(topic.name(), one)).stream());
+    }
+
+    private TopicArchiveStatus status(String topic, ArchiveHealth health) {
+        var status = TopicArchiveStatus.newBuilder()
+                .setTopic(topic)
+                .addAllLosses(ArchiveLosses.of(health).limit(LOSSES_MAX).toList())
+                .setVerificationAge(ProtoTimes.duration(health.ageMillis()))
+                .setGivenUpRecords(health.givenUpRecords());
+        if (isOverdue(health)
+                || (health.failure().isPresent() && !health.losses().isEmpty())) {
+            status.setVerificationProblem("partition " + health.partition().partition() + ": "
+                    + health.failure().orElse("the store is too slow"));
+        }
+        return status.build();
+    }
+
+    /// Returns the first status with the verifications of both.
+    static TopicArchiveStatus.Builder sum(TopicArchiveStatus one, TopicArchiveStatus other) {
+        var sum = one.toBuilder()
+                .clearLosses()
+                .addAllLosses(ArchiveLosses.merge(
+                        Stream.concat(one.getLossesList().stream(), other.getLossesList().stream()), LOSSES_MAX))
+                .setVerificationProblem((one.getVerificationProblem().isEmpty() ? other : one).getVerificationProblem())
+                .setGivenUpRecords(one.getGivenUpRecords() + other.getGivenUpRecords());
+        return other.hasVerificationAge()
+                        && Durations.compare(one.getVerificationAge(), other.getVerificationAge()) <= 0
+                ? sum.setVerificationAge(other.getVerificationAge())
+                : sum;
+    }
+}

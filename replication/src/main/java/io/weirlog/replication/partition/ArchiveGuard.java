@@ -1,0 +1,17 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.OffsetRange;
+
+/// Confirms that the store has archived records before a replica deletes its copy of them (A9).
+@FunctionalInterface
+public interface ArchiveGuard {
+    /// For a broker that cannot ask the store.
+    ArchiveGuard NO_STORE = (_, wanted, _) -> wanted.from();
+
+    /// Returns how far the offsets are confirmed, and has the rest checked. It does not block.
+    ///
+    /// @param confirmed runs on any thread when more is confirmed, unless a later call has replaced it
+    Offset confirmedEnd(TopicPartition id, OffsetRange wanted, Runnable confirmed);
+}
