@@ -99,7 +99,12 @@ public final class ArchiveCheck {
 
     /// Checks the objects of a draft. Its holes are reported as gaps.
     public void run(ManifestDraft draft) throws IOException {
-        var run = new Run(draft.start(), List.of(), _ -> true);
+        run(draft, List.of(OffsetRange.of(0, Long.MAX_VALUE)));
+    }
+
+    /// Checks the objects of a draft that have any of these offsets.
+    public void run(ManifestDraft draft, List<OffsetRange> ranges) throws IOException {
+        var run = new Run(draft.start(), List.of(), offsets -> ranges.stream().anyMatch(offsets::overlaps));
         for (var object : draft.objects()) {
             run.check(object);
         }

@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ArchiveCheckCommand.class,
             ArchiveStatusCommand.class,
+            ArchiveVerifyCommand.class,
             ArchiveRepairCommand.class,
             ArchiveFlushCommand.class,
             ArchiveListCommand.class,

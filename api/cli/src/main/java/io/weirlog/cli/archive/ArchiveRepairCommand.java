@@ -102,7 +102,7 @@ final class ArchiveRepairCommand extends ClientCommand {
         confirmation.require(streams(), "Are these records gone for good?", "given up");
     }
 
-    private static RepairArchiveResponse awaitEnd(Backups backups, RepairArchiveRequest request) {
+    static RepairArchiveResponse awaitEnd(Backups backups, RepairArchiveRequest request) {
         var progress = backups.repair(request);
         for (long pauseMillis = PAUSE_MILLIS_MIN;
                 !progress.getDone();

@@ -20,6 +20,7 @@ class EachProcedureTest {
             List.of("backups.md", "controllers.md", "disks.md", "operations.md", "recovery.md");
 
     private static final Set<String> NO_RECOVERY = Set.of(
+            "backups.md#verifying-a-backup", // EachObjectTest
             "controllers.md#how-a-quorum-begins",
             "controllers.md#adding-and-removing",
             "controllers.md#elections",

@@ -34,12 +34,19 @@ record BackupFolder(ObjectStore store, String name) {
     /// @param own is found only by its name
     static BackupFolder find(ObjectStore store, String wanted, Optional<String> own) throws IOException {
         var known = new ArrayList<String>();
+        var bare = new ArrayList<BackupFolder>();
         for (var backup : all(store)) {
             if (backup.name.equals(wanted)) {
                 return backup;
             }
-            if (!own.equals(Optional.of(backup.name)) && !backup.checkpoints().isEmpty()) {
+            if (own.equals(Optional.of(backup.name))) {
+                continue;
+            }
+            if (!backup.checkpoints().isEmpty()) {
                 known.add(backup.name);
+            } else if (backup.name.matches(".+\\.[0-9a-f]{10}")
+                    && (wanted.isEmpty() || backup.clusterId().equals(wanted))) {
+                bare.add(backup);
             }
         }
         var current = new ArrayList<String>();
@@ -57,10 +64,27 @@ record BackupFolder(ObjectStore store, String name) {
         if (!matching.isEmpty()) {
             throw ProblemException.invalid("several backups match: name one of " + some(matching));
         }
+        if (!bare.isEmpty()) {
+            throw ProblemException.invalid(
+                    bare.getFirst().withoutCheckpoint().problem().getMessage());
+        }
         throw ProblemException.invalid(
                 known.isEmpty()
-                        ? "the store has no checkpoint of " + (own.isPresent() ? "another" : "any") + " cluster"
+                        ? "the store has no checkpoint of " + (own.isPresent() ? "another" : "any") + " cluster: "
+                                + contents(store, own)
                         : "the store has no backup '" + ServerProblems.shortened(wanted) + "', only " + some(known));
+    }
+
+    /// Describes a store without backups.
+    private static String contents(ObjectStore store, Optional<String> own) throws IOException {
+        var root = store.list("", Optional.empty());
+        if (root.folders().contains("topics/") || root.folders().contains("checkpoints/")) {
+            return "archive.url names one backup, but must name the folder above";
+        }
+        if (root.objects().isEmpty() && root.folders().size() <= (own.isPresent() ? 1 : 0)) {
+            return (own.isPresent() ? "it has only this cluster's folder" : "it is empty") + "; check archive.url";
+        }
+        return "it has only other objects; check the bucket and the folder in archive.url";
     }
 
     static String some(List<String> names) {
@@ -103,7 +127,8 @@ record BackupFolder(ObjectStore store, String name) {
 
     ProblemException withoutCheckpoint() {
         return RestoreProblems.refused(
-                "the backup " + name + " has no sound checkpoint, or another cluster has adopted it");
+                "the backup " + name
+                        + " has no sound checkpoint: it is damaged or an unfinished copy, its cluster has written none yet, or another cluster has adopted it");
     }
 
     String clusterId() {

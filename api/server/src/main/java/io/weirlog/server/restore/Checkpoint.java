@@ -29,6 +29,7 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
     private static final int MAGIC = 0x574c4350;
     private static final int VERSION = 1;
     private static final int HEADER_BYTES = 12;
+    private static final int KEPT_MAX = 100;
     private static final int READERS = CheckpointRecord.READERS_FIELD_NUMBER;
 
     /// Adds the settled positions and the landmarks, which build on the previous checkpoint.
@@ -40,6 +41,15 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
         var next = body.toBuilder().setEnds(positions.ends());
         previous.ifPresent(known -> next.addAllLandmarks(Landmarks.after(known, keys, image, key.millis())));
         return new Checkpoint(key, next.build(), positions.readers());
+    }
+
+    /// Returns this checkpoint with the keys of the earlier ones that a verification may expect.
+    Checkpoint namingKept(List<CheckpointKey> earlier, long keepMillis) {
+        var next = body.toBuilder();
+        CheckpointRetention.kept(earlier, this, keepMillis).stream()
+                .limit(KEPT_MAX)
+                .forEach(kept -> next.addKept(kept.text()));
+        return new Checkpoint(key, next.build(), readers);
     }
 
     /// Returns why an earlier checkpoint is a landmark, if it is.

@@ -1,9 +1,11 @@
 package io.weirlog.server.restore;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Chooses among a cluster's checkpoints. All lists have the oldest first.
 final class CheckpointRetention {
@@ -33,6 +35,22 @@ final class CheckpointRetention {
                 .filter(key -> key.millis() <= nowMillis)
                 .takeWhile(key -> key.millis() <= nowMillis - keepMillis)
                 .reduce((_, later) -> later);
+    }
+
+    /// Returns the checkpoints that expire neither with the `newest` one nor one interval later.
+    static List<CheckpointKey> kept(List<CheckpointKey> earlier, Checkpoint newest, long keepMillis) {
+        var all = Stream.concat(earlier.stream(), Stream.of(newest.key())).toList();
+        var kept = new LinkedHashSet<>(earlier);
+        for (long laterMillis : List.of(0L, newest.body().getCheckpointIntervalMillis())) {
+            expired(
+                            all,
+                            newest.key().millis() + laterMillis,
+                            keepMillis,
+                            newest.body().getUploadIntervalMillis(),
+                            key -> newest.landmark(key).isPresent())
+                    .forEach(kept::remove);
+        }
+        return List.copyOf(kept);
     }
 
     /// Returns the checkpoints before the floor, and those that neither a restore nor a later floor needs.

@@ -129,7 +129,8 @@ public final class Checkpointer implements AutoCloseable {
                 ThreadLocalRandom.current().nextInt());
         var readers = survey.mergedWith(previous.map(Checkpoint::readers).orElse(List.of()), image);
         var checkpoint = new Checkpoint(key, body.build(), readers)
-                .continuing(previous, keys, PartitionEnds.lagging(context.services(), image), image);
+                .continuing(previous, keys, PartitionEnds.lagging(context.services(), image), image)
+                .namingKept(keys, context.ownership().keepMillis());
         context.store().put(key.text(), ObjectStore.Body.of(checkpoint.encode()));
         return checkpoint;
     }

@@ -62,7 +62,11 @@ public final class ClusterMarker {
     }
 
     public static void put(ObjectStore store, String folder, String clusterId) throws IOException {
-        store.put(key(folder), OwnerNotes.text("This folder is the archive of the Weirlog cluster " + clusterId + "."));
+        store.put(key(folder), content(clusterId));
+    }
+
+    public static ObjectStore.Body content(String clusterId) {
+        return OwnerNotes.text("This folder is the archive of the Weirlog cluster " + clusterId + ".");
     }
 
     public static boolean exists(ObjectStore store, String folder) throws IOException {
@@ -77,7 +81,7 @@ public final class ClusterMarker {
         }
     }
 
-    static String key(String prefix) {
+    public static String key(String prefix) {
         return prefix + "/cluster";
     }
 

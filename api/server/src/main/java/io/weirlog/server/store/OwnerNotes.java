@@ -44,7 +44,11 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
         }
 
         public void put(ObjectStore store) throws IOException {
-            store.put(key, text("Broker " + broker + " writes to this folder."));
+            store.put(key, content());
+        }
+
+        public ObjectStore.Body content() {
+            return text("Broker " + broker + " writes to this folder.");
         }
     }
 
@@ -97,7 +101,7 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
         return ObjectStore.Body.of((line + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String in(String folder) {
+    public static String in(String folder) {
         return folder + "/owners/";
     }
 
