@@ -25,6 +25,7 @@ import io.weirlog.replication.link.LeaderLinks;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.replication.partition.Backfill;
+import io.weirlog.replication.partition.BackfillRoom;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.HostServices;
 import io.weirlog.replication.partition.IsrController;
@@ -140,6 +141,8 @@ public final class ReplicaManager implements AutoCloseable {
                 config.room(),
                 new RepairQueue(),
                 new RepairQueue(Backfill.PER_DIRECTORY_MAX),
+                new BackfillRoom(
+                        config.room(), () -> hosts.values().stream().flatMap(host -> host.soundLog().stream())),
                 () -> archiveCache,
                 () -> archiveGuard,
                 disks.watermarks,
@@ -367,6 +370,10 @@ public final class ReplicaManager implements AutoCloseable {
     /// Makes replicas ask before they delete archived records. The node calls it before it assigns partitions.
     public void guardLocalCopies(ArchiveGuard guard) {
         archiveGuard = guard;
+    }
+
+    public BackfillRoom backfillRoom() {
+        return services.backfillRoom();
     }
 
     /// Empty on a broker without an archive.

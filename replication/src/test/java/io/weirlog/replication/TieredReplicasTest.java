@@ -2,6 +2,7 @@ package io.weirlog.replication;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.BrokerId;
@@ -18,6 +19,7 @@ import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendResult;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -439,6 +442,38 @@ class TieredReplicasTest extends ThreeBrokers {
         assertInstanceOf(AppendResult.Repeated.class, append(ONE, 0).get());
     }
 
+    /// The archive has the first batch as part of a transaction. The logs have it as a backfill leaves it.
+    @Test
+    @Tag("long")
+    void aRepairDoesNotBringBackATransactionWithoutItsMarker() throws Exception {
+        write(ALL_BYTES);
+        var bytes = ByteBuffer.wrap(Files.readAllBytes(file(ONE, 0)));
+        bytes.putShort(BatchFormat.ATTRIBUTES_AT, (short) BatchFormat.TRANSACTIONAL_BIT);
+        RecordBatch.stampCrc(bytes, 0);
+        controller().archive(0, 6, 0);
+        leadAlone(ONE, 1);
+        var threads = Executors.newSingleThreadScheduledExecutor();
+        try (var cache = cacheOf(storeWith(bytes, 0, 6), threads)) {
+            broker(ONE).readArchiveThrough(cache);
+            var mayDownload = new AtomicBoolean();
+            broker(ONE).backfillRoom().obey((_, _) -> mayDownload.get());
+            for (var broker : ALL) {
+                damageFirstBatch(broker, 0);
+            }
+
+            broker(ONE).repairs().damaged(ID, OffsetRange.of(0, 2));
+
+            await(() -> localStart(ONE) == 6 || broker(ONE).replicationStats().repairedSegments() > 0);
+            mayDownload.set(true);
+            await(() -> localStart(ONE) == 0);
+            var first = RecordBatch.at(ByteBuffer.wrap(Files.readAllBytes(file(ONE, 0))), 0);
+            assertFalse(first.isTransactional());
+            assertEquals(2, first.recordCount());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
     private static ArchiveCache cacheOf(FaultyStore store, ScheduledExecutorService threads) {
         return new ArchiveCache(
                 store,
@@ -449,8 +484,11 @@ class TieredReplicasTest extends ThreeBrokers {
     }
 
     private FaultyStore storeWithSegment(BrokerId broker, long baseOffset, long endOffset) throws Exception {
+        return storeWith(ByteBuffer.wrap(Files.readAllBytes(file(broker, baseOffset))), baseOffset, endOffset);
+    }
+
+    private static FaultyStore storeWith(ByteBuffer bytes, long baseOffset, long endOffset) throws Exception {
         var store = new FaultyStore();
-        var bytes = ByteBuffer.wrap(Files.readAllBytes(file(broker, baseOffset)));
         var epochs = new TreeMap<Integer, Manifest.EpochStart>();
         try (var writer = new ObjectWriter(new Offset(baseOffset), 6_000)) {
             var position = 0;

@@ -9,6 +9,7 @@ import io.weirlog.log.cache.ArchivedLog;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.Optional;
 
 /// Supplies a repair with the archived batches that no replica has any more.
@@ -27,6 +28,32 @@ record ArchiveSource(ArchivedLog log, OffsetRange offsets) {
                         .map(cache -> new ArchiveSource(
                                 cache.of(assignment.id(), assignment.leaderEpoch(), head),
                                 new OffsetRange(head.start(), head.end()))));
+    }
+
+    /// Returns whether a wanted batch is of a transaction whose marker does not follow closely in the same epoch. A
+    /// restore or an unclean election may have lost that marker. Fails as [ArchivedLog#read] does.
+    boolean mayLackMarker(RepairRequest request) throws IOException {
+        var open = new HashSet<Long>();
+        try (var slice =
+                log.read(request.range().from(), ANSWER_BYTES, offsets.to()).slice()) {
+            var bytes = ByteBuffer.allocate(slice.length());
+            slice.copyTo(bytes);
+            bytes.flip();
+            for (var at = 0; at < bytes.limit(); ) {
+                var batch = RecordBatch.at(bytes, at);
+                if (batch.leaderEpoch() != request.epoch().value()) {
+                    break;
+                }
+                if (batch.isControl()) {
+                    open.remove(batch.producerId());
+                } else if (batch.isTransactional()
+                        && batch.baseOffset() < request.range().to().value()) {
+                    open.add(batch.producerId());
+                }
+                at += batch.sizeBytes();
+            }
+        }
+        return !open.isEmpty();
     }
 
     /// Answers like a replica, up to the end of the requested epoch: the damaged log may have an uncommitted tail

@@ -144,11 +144,16 @@ public final class Backfill {
             var bytes = begun.plan(archive());
             if (bytes.isEmpty()) {
                 end(this::succeeded);
-            } else if (services.room().mayMoveIn(target.directory(), bytes.getAsLong())) {
-                onDisk(() -> download(begun));
-            } else {
-                throw new IOException("the disk has too little room");
+                return;
             }
+            var assignment = host.assignment();
+            services.backfillRoom()
+                    .require(
+                            assignment.topic(),
+                            assignment.metadata().replicas().size(),
+                            target.directory(),
+                            bytes.getAsLong());
+            onDisk(() -> download(begun));
         }
 
         private void download(LogBackfill begun) throws IOException {

@@ -29,6 +29,7 @@ public record HostServices(
         DiskSpace room,
         RepairQueue repairs,
         RepairQueue backfills,
+        BackfillRoom backfillRoom,
         Supplier<Optional<ArchiveCache>> archive,
         Supplier<ArchiveGuard> archiveGuard,
         KnownWatermarks watermarks,

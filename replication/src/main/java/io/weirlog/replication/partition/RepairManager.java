@@ -238,6 +238,7 @@ public final class RepairManager {
                 consent,
                 published.highWatermark(),
                 diskFailures.hasLeft(),
+                closed == null,
                 maintenance::run,
                 result -> ended(current, result));
         new RepairRound(host, services, current, options).start();

@@ -87,6 +87,7 @@ final class RepairRound {
             List<OffsetRange> consent,
             Offset highWatermark,
             boolean mayLoseTail,
+            boolean isOpen,
             Owner owner,
             Consumer<Result> ended) {}
 
@@ -194,6 +195,8 @@ final class RepairRound {
                 giveUp(lacking);
             } else if (!archive.get().offsets().contains(lacking.from())) {
                 giveUp(new OffsetRange(lacking.from(), archive.get().offsets().from()));
+            } else if (mayBeBackfilled(wanted) && archive.get().mayLackMarker(wanted)) {
+                throw new IOException("the segment is to be downloaded again, with the outcomes of its transactions");
             } else {
                 takeArchived(archive.get().read(wanted), lacking);
             }
@@ -207,6 +210,14 @@ final class RepairRound {
             giveUp(lacking);
         }
         onDisk(this::fetch);
+    }
+
+    /// A [Backfill] changes batches whose markers are lost, and their archived form would undo that (P3). An open log
+    /// deletes an archived segment that a round leaves damaged, and keeps its producers.
+    private boolean mayBeBackfilled(RepairRequest wanted) {
+        return options.isOpen()
+                && !position.isAfter(assignment.archivedEnd())
+                && assignment.leaderEpoch().isAfter(wanted.epoch());
     }
 
     private void takeArchived(RepairAnswer answer, OffsetRange lacking) throws IOException {

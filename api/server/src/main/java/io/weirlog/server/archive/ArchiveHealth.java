@@ -19,4 +19,11 @@ public record ArchiveHealth(
         Optional<String> failure,
         long ageMillis,
         long givenUpRecords,
-        boolean settled) {}
+        boolean settled) {
+    public long lostRecords() {
+        return losses.stream()
+                .mapToLong(loss ->
+                        loss.offsets().to().value() - loss.offsets().from().value())
+                .sum();
+    }
+}

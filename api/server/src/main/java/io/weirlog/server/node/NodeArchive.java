@@ -155,8 +155,11 @@ final class NodeArchive implements AutoCloseable {
         var _ = Scheduler.nowAndEvery(
                 Duration.ofMillis(settings.tickMillis()), timer, "archive-verification", verifying::tick);
         var started = new ArchiveUploader(settings, ports, verifying, timer, uploads);
-        var risk =
-                new ArchiveRisk(ports.image(), ports.views(), folder -> ArchiveFlush.checkpointIndexes(store, folder));
+        var risk = new ArchiveRisk(
+                ports.image(),
+                ports.views(),
+                folder -> ArchiveFlush.checkpointIndexes(store, folder),
+                verifying::health);
         uploading = Optional.of(new UploadFlushes.Local(started, risk));
         var _ = Scheduler.every(
                 config.checkpointInterval().dividedBy(ArchiveRisk.TICKS_PER_CHECKPOINT),

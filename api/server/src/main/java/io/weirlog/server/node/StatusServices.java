@@ -65,6 +65,7 @@ final class StatusServices implements BrokerPart {
         observations = new BrokerObservations(broker.identity, own, broker.fanOut);
         topicQuotas = broker.resources.opened(new TopicQuotaMonitor(
                 broker.topics::image, observations, data.storageQuotas, broker.relay.timers(), broker.registry));
+        broker.partitions.backfillRoom().obey(topicQuotas::allowsDownload);
         flushes = new UploadFlushes(
                 broker.identity,
                 broker.topics,

@@ -3,6 +3,7 @@ package io.weirlog.server.status;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.archive.ArchiveHealth;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Counts the records of a broker's leaders that a restore would lack. An uploaded record counts until a checkpoint
-/// has its head. Thread-safe.
+/// has its head, and again while its object is known to be lost. Thread-safe.
 ///
 /// A checkpoint is too large for every broker to read. Its key has a metadata index, and the broker remembers the
 /// recent metadata. If it does not remember that far back, all records of a changed partition count.
@@ -30,6 +31,7 @@ public final class ArchiveRisk {
     private final Supplier<MetadataImage> images;
     private final Function<TopicPartition, Optional<PartitionView>> views;
     private final Checkpoints checkpoints;
+    private final Supplier<List<ArchiveHealth>> health;
     private final NavigableMap<Long, MetadataImage> recent = new TreeMap<>();
     private Optional<String> folder = Optional.empty();
     private long checkpointIndex;
@@ -47,7 +49,9 @@ public final class ArchiveRisk {
     public ArchiveRisk(
             Supplier<MetadataImage> images,
             Function<TopicPartition, Optional<PartitionView>> views,
-            Checkpoints checkpoints) {
+            Checkpoints checkpoints,
+            Supplier<List<ArchiveHealth>> health) {
+        this.health = health;
         this.images = images;
         this.views = views;
         this.checkpoints = checkpoints;
@@ -99,7 +103,8 @@ public final class ArchiveRisk {
 
     public synchronized Count count() {
         int partitions = 0;
-        long records = 0;
+        long records =
+                health.get().stream().mapToLong(ArchiveHealth::lostRecords).sum();
         for (var id : ArchiveReporter.partitionsOf(ArchiveReporter.archived(images.get()))) {
             if (views.apply(id).orElse(null) instanceof PartitionView.Leading view) {
                 long safeEnd = Math.max(view.start().value(), checkpointedEnd(id));

@@ -1,13 +1,17 @@
 package io.weirlog.server.status;
 
 import io.grpc.Context;
+import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.internal.v1.DescribeBrokerRequest;
 import io.weirlog.internal.v1.DescribeDownloadsRequest;
 import io.weirlog.internal.v1.DescribeDownloadsResponse;
 import io.weirlog.log.LocalRetention;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.Uuids;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +37,7 @@ public record ReplicaDownloads(
         var answers = new HashMap<BrokerId, DescribeDownloadsResponse>();
         while (true) {
             var image = topics.image();
-            var brokers = image.topic(topic).stream()
-                    .flatMap(found -> found.partitions().stream())
+            var brokers = withArchivedRecords(image, topic)
                     .flatMap(partition -> partition.replicas().stream())
                     .distinct()
                     .toList();
@@ -52,6 +56,7 @@ public record ReplicaDownloads(
                             .build()))));
             var obstacle = brokers.stream()
                     .sorted(Comparator.comparing(broker -> !answers.containsKey(broker)))
+                    .filter(broker -> answers.containsKey(broker) || !hasWholeLogs(broker, image, topic, polling))
                     .flatMap(broker -> obstacle(broker, answers.get(broker)).stream())
                     .findFirst();
             if (obstacle.isEmpty() || !polling.pause()) {
@@ -60,13 +65,49 @@ public record ReplicaDownloads(
         }
     }
 
+    private static Stream<PartitionImage> withArchivedRecords(MetadataImage image, TopicId id) {
+        return image.topic(id).stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(one -> topic.archiveHead(one.partition())
+                                .flatMap(ArchiveHead::contents)
+                                .isPresent()));
+    }
+
+    /// A broker before version 0.4.0 knows no downloads, but it reports where its logs begin and end.
+    private boolean hasWholeLogs(BrokerId broker, MetadataImage image, TopicId topic, Polling polling) {
+        var heads = withArchivedRecords(image, topic)
+                .filter(partition -> partition.replicas().contains(broker))
+                .map(partition -> new TopicPartition(topic, partition.partition()))
+                .collect(Collectors.toMap(
+                        BrokerReports::ref, id -> image.archiveHead(id).orElseThrow()));
+        var request = DescribeBrokerRequest.newBuilder()
+                .setCaller(identity.callerTo(broker))
+                .addAllLogs(heads.keySet())
+                .build();
+        var answer = polling.await(fanOut.ask(image, broker::equals, (service, _) -> service.describeBroker(request)))
+                .get(broker);
+        if (answer == null) {
+            return false;
+        }
+        for (var log : answer.getLogsList()) {
+            var head = heads.get(log.getLog());
+            if (head != null
+                    && log.getStartOffset() <= head.start().value()
+                    && log.getEndOffset() >= head.end().value()) {
+                heads.remove(log.getLog());
+            }
+        }
+        return heads.isEmpty();
+    }
+
     private static boolean isComplete(DescribeDownloadsResponse answer) {
         return answer.getMissingRecords() == 0 && answer.getProblem().isEmpty();
     }
 
     private static Optional<String> obstacle(BrokerId broker, @Nullable DescribeDownloadsResponse answer) {
         if (answer == null) {
-            return Optional.of("broker " + broker + " is absent or older than 0.4.0, and may lack archived records");
+            return Optional.of(
+                    "broker " + broker + " may lack archived records: it is absent, or too old to download them");
         }
         var count = answer.getMissingRecords() == 0 ? "" : "up to " + answer.getMissingRecords() + " ";
         var cause = answer.getProblem().isEmpty() ? "" : " (" + answer.getProblem() + ")";

@@ -37,6 +37,9 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
     /// A slow broker must not delay the reports of the others. Its answer counts in the next round.
     private static final long ANSWER_WAIT_MILLIS = 500;
 
+    /// Downloads from the archive leave the rest of a quota to writers.
+    private static final double DOWNLOAD_SHARE_MAX = 0.8;
+
     private final Supplier<MetadataImage> metadata;
     private final BrokerObservations observations;
     private final StorageQuotas storage;
@@ -49,6 +52,7 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
     private final Map<BrokerId, CompletableFuture<?>> inFlight = new HashMap<>();
     private @Nullable ScheduledFuture<?> rounds;
     private boolean closed;
+    private List<TopicQuotaUse> stored = List.of();
     /// Only the metadata's thread uses it.
     private CapacityQuotas followed = CapacityQuotas.EMPTY;
 
@@ -124,13 +128,20 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
                 .thenApply(_ -> settle());
     }
 
+    /// Returns whether a topic's quotas have room for a download from the archive.
+    public synchronized boolean allowsDownload(String topic, long bytes) {
+        return stored.stream()
+                .noneMatch(use -> use.limit().topics().includes(topic)
+                        && use.used() + bytes > DOWNLOAD_SHARE_MAX * use.limit().max());
+    }
+
     private synchronized void report(BrokerId broker, ObserveBrokerResponse answer) {
         ledger.report(broker, answer.getMetadataIndex(), answer.getStoredBytesMap());
     }
 
     private synchronized List<TopicQuotaUse> settle() {
         var known = metadata.get();
-        var stored = ledger.settle(
+        stored = ledger.settle(
                 known.access().capacity().topicLimits(CapacityKey.STORED_BYTES),
                 id -> known.broker(id).filter(broker -> !broker.fenced()).isPresent(),
                 System.nanoTime());

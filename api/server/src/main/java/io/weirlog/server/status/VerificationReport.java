@@ -23,9 +23,7 @@ record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> pa
                 "weirlog.archive.lost.records",
                 "Archived offsets whose objects are missing or damaged, and not repaired",
                 () -> partitions.get().stream()
-                        .flatMap(one -> one.losses().stream())
-                        .mapToLong(loss -> loss.offsets().to().value()
-                                - loss.offsets().from().value())
+                        .mapToLong(ArchiveHealth::lostRecords)
                         .sum());
         meters.gauge(
                 "weirlog.archive.verification.age.seconds",

@@ -55,7 +55,7 @@ class LastRecordsTest {
         var scene = UploadScene.of();
         // This one is of a later history.
         var checkpoints = new ArrayList<>(List.of(1_000L));
-        var risk = new ArchiveRisk(scene::image, scene::view, _ -> checkpoints);
+        var risk = new ArchiveRisk(scene::image, scene::view, _ -> checkpoints, List::of);
         scene.archive("a", "b");
         assertEquals(2, afterAnInterval(risk));
 
@@ -63,12 +63,30 @@ class LastRecordsTest {
         scene.archive("c");
         scene.append("d", "e");
         assertEquals(3, afterAnInterval(risk));
-        var restarted = new ArchiveRisk(scene::image, scene::view, _ -> checkpoints);
+        var restarted = new ArchiveRisk(scene::image, scene::view, _ -> checkpoints, List::of);
         assertEquals(5, afterAnInterval(restarted));
 
         scene.upload();
         risk.checkpointed(scene.image().index());
         assertEquals(new ArchiveRisk.Count(1, 0), risk.count());
+    }
+
+    @Test
+    void theRecordsOfALostObjectAreAtRisk() throws Exception {
+        var scene = UploadScene.of();
+        var risk = new ArchiveRisk(scene::image, scene::view, _ -> List.of(), scene.verifier::health);
+        scene.archive("a", "b");
+        risk.checkpointed(scene.image().index());
+        scene.log().deleteRecordsBefore(scene.head().end());
+        assertEquals(0, risk.count().records());
+
+        scene.store.objects().clear();
+        scene.verifies = true;
+        scene.upload();
+        scene.pass(UploadScene.VERIFY_INTERVAL);
+        scene.upload();
+
+        assertEquals(2, risk.count().records());
     }
 
     private static long afterAnInterval(ArchiveRisk risk) {

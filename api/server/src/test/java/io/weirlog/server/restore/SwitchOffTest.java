@@ -10,8 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.weirlog.client.CapacityKey;
+import io.weirlog.client.CapacitySubject;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.v1.AlterTopicRequest;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,5 +96,42 @@ class SwitchOffTest {
             cluster.stop(2);
             assertEquals(written, records(client, "orders"));
         }
+    }
+
+    @Test
+    void aDownloadLeavesAQuotaToTheWriters() throws Exception {
+        try (var node = NodeSetup.in(folder.resolve("node"))
+                .with(ConfigKeys.ARCHIVE_URL, folder.resolve("store").toString())
+                .start()) {
+            var client = node.client();
+            node.create("orders", 1, TIERED);
+            write(client, "orders", 0, 100);
+            client.admin().deleteTopic("orders");
+            limit(node, 500);
+            restore(client, RestoreOptions.deletedTopic("orders"));
+
+            await(() -> missing(node) == 0
+                    || client.admin()
+                            .describeArchive(Optional.empty())
+                            .getBrokers(0)
+                            .getDownloadProblem()
+                            .contains("quota"));
+            assertEquals(100, missing(node));
+            write(client, "orders", 0, 1);
+
+            limit(node, 1_000_000);
+            await(() -> missing(node) == 0);
+        }
+    }
+
+    private static void limit(TestNode node, long bytes) {
+        node.client()
+                .admin()
+                .access()
+                .alterCapacityQuota(
+                        new CapacitySubject.Topics("orders"),
+                        Map.of(CapacityKey.STORED_BYTES, bytes),
+                        Set.of(),
+                        Optional.empty());
     }
 }

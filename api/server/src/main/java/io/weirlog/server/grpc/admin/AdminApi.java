@@ -240,7 +240,8 @@ public final class AdminApi {
                         topics.require(request.getName(), request.getTopicId(), OptionalInt.empty())
                                 .id())
                 : new MetadataCommand.DeleteTopic(requestId, request.getName());
-        return archive.beforeDeletion(request.getName(), !request.getRequestId().isEmpty())
+        return archive.beforeDeletion(
+                        request.getName(), command, !request.getRequestId().isEmpty())
                 .thenCompose(problem -> requests.propose(
                         command,
                         MetadataReply.TopicDeleted.class,

@@ -2,6 +2,8 @@ package io.weirlog.server.grpc.admin;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -16,6 +18,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -36,17 +39,23 @@ public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, ReplicaDow
     ///
     /// @param isRepeatable whether the request has an id. Its deadline is then only that of one attempt, which is 3
     ///     seconds in the Java client. So the work outlasts the call, and a later attempt gets the answer
-    CompletableFuture<String> beforeDeletion(String name, boolean isRepeatable) {
+    CompletableFuture<String> beforeDeletion(String name, MetadataCommand command, boolean isRepeatable) {
         if (topics.image().archivePrefix().isEmpty()) {
             return CompletableFuture.completedFuture("");
         }
         var call = isRepeatable ? Context.ROOT : Context.current();
-        return topics.newest().thenApplyAsync(_ -> upload(name, call), executor);
+        return topics.newest().thenApplyAsync(_ -> upload(name, command, call), executor);
     }
 
-    private String upload(String name, Context call) {
+    private String upload(String name, MetadataCommand command, Context call) {
         var archived = topics.image().topic(name).filter(ArchiveReporter::isArchived);
-        var unflushed = flushes.flush(archived.stream().toList(), time(call), PATIENCE, call);
+        if (archived.isEmpty()
+                || !deletes(topics.image(), command, archived.get().id())) {
+            return "";
+        }
+        var unflushed = flushes.flush(List.of(archived.get()), time(call), PATIENCE, call);
+        topics.newest().join();
+        refuseSuccessor(topics.image(), command, archived.get());
         if (unflushed.isEmpty()) {
             return "";
         }
@@ -59,6 +68,20 @@ public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, ReplicaDow
                 + first.getPartition() + ": " + first.getProblem();
         LOG.warn("topic {} is deleted although {}", name, problem);
         return problem;
+    }
+
+    /// Another request may have deleted the topic during the upload, and a new topic may have its name by now.
+    static void refuseSuccessor(MetadataImage image, MetadataCommand command, TopicImage flushed) {
+        var successor = image.topic(flushed.name()).map(TopicImage::id).filter(id -> !id.equals(flushed.id()));
+        if (successor.isPresent() && deletes(image, command, successor.get())) {
+            throw new ProblemException(ServerProblems.unknownTopic(flushed.name()));
+        }
+    }
+
+    /// The repetition of a finished request deletes no other topic.
+    private static boolean deletes(MetadataImage image, MetadataCommand command, TopicId topic) {
+        return image.dryRun(command) instanceof MetadataReply.TopicDeleted deleted
+                && deleted.id().equals(topic);
     }
 
     /// Completes once a change of configs loses no record that the disks should have. Otherwise it fails with a
