@@ -5,6 +5,7 @@ import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.PartitionImage;
@@ -129,7 +130,7 @@ final class RestoreRules {
     }
 
     private static Decision create(MetadataState state, ArchiveRequest.RestoreTopic request) {
-        var plain = TopicRules.create(state, request.topic());
+        var plain = TopicRules.create(state, withoutMark(state, request.topic()));
         if (plain.events().isEmpty() || !(plain.events().getFirst() instanceof MetadataEvent.TopicCreated(var topic))) {
             return plain;
         }
@@ -143,14 +144,34 @@ final class RestoreRules {
                 .toList();
         var heads = new TreeMap<>(request.heads());
         heads.replaceAll((_, head) -> head.withoutBacklog().withVersion(state.index()));
+        var configs = new TreeMap<>(topic.configs());
+        if (request.topic().configs().containsKey(TopicConfigs.ONCE_COMPACTED)) {
+            configs.put(TopicConfigs.ONCE_COMPACTED, "true");
+        }
         var archive = new TopicArchive(heads.isEmpty() ? topic.id() : request.archiveId(), heads, request.origin());
         var events = new ArrayList<MetadataEvent>();
-        events.add(new MetadataEvent.TopicCreated(
-                new TopicImage(topic.name(), topic.id(), partitions, topic.configs(), archive)));
+        events.add(
+                new MetadataEvent.TopicCreated(new TopicImage(topic.name(), topic.id(), partitions, configs, archive)));
         if (request.nextProducerIdMin() > state.nextProducerId()) {
             events.add(new MetadataEvent.ProducerIdsAllocated(request.nextProducerIdMin()));
         }
         return new Decision(events, plain.reply());
+    }
+
+    /// No user may set the mark of former compaction, but a restored topic inherits it with the gaps.
+    private static NewTopic withoutMark(MetadataState state, NewTopic topic) {
+        if (!state.has(Feature.RECORDED_RESTORES)) {
+            return topic;
+        }
+        var configs = new TreeMap<>(topic.configs());
+        configs.remove(TopicConfigs.ONCE_COMPACTED);
+        return new NewTopic(
+                topic.name(),
+                topic.topicId(),
+                topic.partitions(),
+                topic.replicationFactor(),
+                topic.replicas(),
+                configs);
     }
 
     private static Optional<String> problem(MetadataState state, ArchiveRequest.RestoreTopic request) {

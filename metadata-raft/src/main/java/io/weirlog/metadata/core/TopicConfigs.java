@@ -52,7 +52,7 @@ public final class TopicConfigs {
     public static final String UNCLEAN_LEADER_ELECTION_ENABLE = "unclean.leader.election.enable";
 
     /// Marks a topic that is no longer compacted: its logs may still have gaps. Only the metadata machine sets it.
-    static final String ONCE_COMPACTED = "once.compacted";
+    public static final String ONCE_COMPACTED = "once.compacted";
 
     static final String INHERITED_PREFIX = "topic.defaults.";
 

@@ -142,6 +142,10 @@ record TopicPlan(
         if (!name.equals(source.name())) {
             configs.remove(TopicConfigs.RETENTION_QUEUE);
         }
+        if (!isRecorded()) {
+            // Below feature level 4 the controllers refuse it.
+            configs.remove(TopicConfigs.ONCE_COMPACTED);
+        }
         configs.putAll(from.request().getConfigsMap());
         configs.put(TopicConfigs.IMPORTING, "true");
         return configs;

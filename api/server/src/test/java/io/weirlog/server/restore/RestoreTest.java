@@ -43,6 +43,7 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.security.CapturedTrail;
 import io.weirlog.storage.v1.CheckpointRecord;
+import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.HeartbeatRequest;
 import io.weirlog.v1.LeaveRequest;
 import io.weirlog.v1.RestoreState;
@@ -82,6 +83,26 @@ class RestoreTest {
         var node = setup.start();
         scene.backupOf(node.client());
         return node;
+    }
+
+    @Test
+    @Tag("long")
+    void aTopicThatWasOnceCompactedIsRestored() throws Exception {
+        try (var node = scene.startNode("old")) {
+            var client = node.client();
+            node.create("x", 1, Map.of("cleanup.policy", "compact"));
+            node.admin()
+                    .alterTopic(AlterTopicRequest.newBuilder()
+                            .setName("x")
+                            .putSetConfigs("cleanup.policy", "delete")
+                            .putSetConfigs("remote.storage.enable", "true")
+                            .build());
+            write(client, "x", 0, 3);
+            client.admin().deleteTopic("x");
+            assertEquals(
+                    List.of(), restore(client, RestoreOptions.deletedTopic("x")).problems());
+            assertEquals(3, records(client, "x").size());
+        }
     }
 
     @Test
