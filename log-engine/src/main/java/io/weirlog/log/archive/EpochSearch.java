@@ -6,8 +6,10 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Finds the leader epochs of a lost manifest in the batches. Epochs only rise, so a bisection reads few objects
@@ -16,6 +18,7 @@ final class EpochSearch {
     private final ObjectStore store;
     private final List<ArchivedObject> objects;
     private final Consumer<Manifest.EpochStart> found;
+    private final Set<ArchivedObject> unread = new LinkedHashSet<>();
 
     /// @param found receives offsets with their epochs, in any order. The first offset of each epoch is among them
     EpochSearch(ObjectStore store, List<ArchivedObject> objects, Consumer<Manifest.EpochStart> found) {
@@ -24,8 +27,10 @@ final class EpochSearch {
         this.found = found;
     }
 
-    void run() throws IOException {
+    /// Returns the objects that it needed and could not read. Their epochs may be missing.
+    Set<ArchivedObject> run() throws IOException {
         bisect(0, scan(0, 1), objects.size(), Optional.empty());
+        return unread;
     }
 
     private void bisect(int from, Optional<LeaderEpoch> atFrom, int to, Optional<LeaderEpoch> atTo) throws IOException {
@@ -44,14 +49,15 @@ final class EpochSearch {
 
     /// Reads the first blocks of an object, and returns the epoch of the first sound batch.
     private Optional<LeaderEpoch> scan(int index, int blocksMax) throws IOException {
-        var reader = Loss.attempt(() -> ObjectReader.open(store, objects.get(index)));
+        Consumer<String> lost = _ -> unread.add(objects.get(index));
+        var reader = Loss.attempt(() -> ObjectReader.open(store, objects.get(index)), lost);
         var blocks = reader.stream()
                 .flatMap(open -> open.footer().blocks().stream())
                 .limit(blocksMax)
                 .toList();
         var epochs = new ArrayList<Manifest.EpochStart>();
         for (var block : blocks) {
-            Loss.attempt(() -> epochsOf(reader.orElseThrow(), block)).ifPresent(epochs::addAll);
+            Loss.attempt(() -> epochsOf(reader.orElseThrow(), block), lost).ifPresent(epochs::addAll);
         }
         epochs.forEach(found);
         return epochs.stream().findFirst().map(Manifest.EpochStart::epoch);

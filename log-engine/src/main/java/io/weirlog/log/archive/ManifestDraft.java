@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,7 +37,9 @@ public final class ManifestDraft {
     private final NavigableMap<LeaderEpoch, Offset> epochStarts = new TreeMap<>();
     private final List<Loss> rebuilt = new ArrayList<>();
     private final List<Loss> holes = new ArrayList<>();
-    private final List<Manifest.Entry> contested = new ArrayList<>();
+    private final Set<Manifest.Entry> contested = new LinkedHashSet<>();
+
+    private final List<ArchivedObject> withoutEpochs = new ArrayList<>();
 
     private ManifestDraft(
             ObjectStore store, ArchiveHead head, boolean compacted, long nowMillis, Collection<TopicId> origins) {
@@ -72,7 +76,7 @@ public final class ManifestDraft {
                 problems(contents.manifestKey(), new OffsetRange(start(), head.end())));
         if (manifest.isEmpty()) {
             rebuild(rebuilt.getLast(), contents.sizeBytes(), start().isBefore(contents.oldestEnd()));
-            new EpochSearch(store, objects(), this::addEpoch).run();
+            withoutEpochs.addAll(new EpochSearch(store, objects(), this::addEpoch).run());
             head.lastEpoch()
                     .ifPresent(last ->
                             addEpoch(new Manifest.EpochStart(last, head.end().plus(-1))));
@@ -112,6 +116,7 @@ public final class ManifestDraft {
         chain.entries().forEach(this::add);
         holes.addAll(chain.holes());
         contested.addAll(chain.contested());
+        contested.addAll(search.mayBeReplaced(chain.entries()));
     }
 
     private void add(Manifest.Entry entry) {
@@ -137,6 +142,15 @@ public final class ManifestDraft {
     /// replaced. The store may only be hiding their objects, so only an operator may decide to write such gaps.
     public List<Loss> holes() {
         return List.copyOf(holes);
+    }
+
+    /// Returns the objects that the rebuild found and could not read. [#write] fails until each is readable, replaced
+    /// or given up.
+    public List<Loss> unread() {
+        return withoutEpochs.stream()
+                .map(object -> Loss.from(
+                        start(), object.key(), object.offsets(), "the object " + object.key() + " cannot be read"))
+                .toList();
     }
 
     /// Returns all objects and gaps, in order.
@@ -179,7 +193,8 @@ public final class ManifestDraft {
                 .takeWhile(entry -> entry.object().offsets().overlaps(offsets))
                 .toList();
         removed.forEach(entry -> entries.remove(entry.object().end()));
-        contested.removeAll(removed);
+        removed.forEach(contested::remove);
+        removed.forEach(entry -> withoutEpochs.remove(entry.object()));
         return removed;
     }
 
@@ -203,6 +218,7 @@ public final class ManifestDraft {
         if (head.contents().isEmpty()) {
             return head;
         }
+        completeEpochs();
         for (var entry : contested) {
             add(new Manifest.Entry(
                     ObjectCopy.put(store, entry.object(), newKey.apply(ArchiveKey.Kind.RECORDS)),
@@ -227,6 +243,16 @@ public final class ManifestDraft {
                 oldest.timeMillis(nowMillis));
         return new ArchiveHead(
                 start(), head.end(), head.lastEpoch(), head.version(), Optional.of(contents), head.backlogEnd());
+    }
+
+    /// The store may have hidden an object during the rebuild. Without its epochs, readers would be told of a
+    /// truncation.
+    private void completeEpochs() throws IOException {
+        for (var object : withoutEpochs) {
+            if (!new EpochSearch(store, List.of(object), this::addEpoch).run().isEmpty()) {
+                throw new DamagedObjectException(object.key(), "its leader epochs cannot be read");
+            }
+        }
     }
 
     /// Only the entries after the last page can stay in the manifest itself.

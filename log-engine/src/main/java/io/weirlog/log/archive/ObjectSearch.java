@@ -59,6 +59,26 @@ final class ObjectSearch {
         return List.copyOf(found.values());
     }
 
+    /// Returns the entries in whose place the lost manifest may have listed an object that cannot be found now, such
+    /// as that of a repair. A sweep may be deleting them.
+    List<Manifest.Entry> mayBeReplaced(List<Manifest.Entry> entries) {
+        var absent = described.values().stream()
+                .map(Manifest.Entry::object)
+                .filter(object -> object.key().startsWith(folder)
+                        && version(object.key()) <= versionMax
+                        && !found.containsKey(object.key()))
+                .toList();
+        return entries.stream()
+                .filter(entry -> absent.stream().anyMatch(other -> mayReplace(other, entry.object())))
+                .toList();
+    }
+
+    private boolean mayReplace(ArchivedObject other, ArchivedObject object) {
+        return !object.isGap()
+                && other.offsets().overlaps(object.offsets())
+                && (!object.key().startsWith(folder) || version(other.key()) >= version(object.key()));
+    }
+
     /// Adds the partition's objects in the folders of other clusters, where a restored topic has its older records.
     ///
     /// @param archiveIds further topics whose objects it may name

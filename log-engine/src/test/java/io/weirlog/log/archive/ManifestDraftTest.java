@@ -3,6 +3,7 @@ package io.weirlog.log.archive;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.log.OffsetRange;
@@ -65,6 +66,20 @@ class ManifestDraftTest {
     }
 
     @Test
+    void noManifestIsWrittenWithoutTheEpochsOfAnUnreadableObject() throws Exception {
+        var key = archive.objects.getFirst().key();
+        var sound = store.readAll(key, 1 << 20);
+        var garbled = sound.clone();
+        garbled[30] ^= 1;
+        store.objects().put(key, garbled);
+        var draft = open(archive.commitAndLoseManifest());
+        assertEquals(List.of(key), draft.unread().stream().map(Loss::key).toList());
+        assertThrows(DamagedObjectException.class, () -> draft.write(archive::newKey));
+        store.objects().put(key, sound);
+        assertEquals(archive.objects, written(draft));
+    }
+
+    @Test
     void attemptsWithDifferentRecordsAreRefused() throws Exception {
         var _ = archive.put(7, "w");
         assertEquals(List.of(OffsetRange.of(7, 8)), holes(open(archive.commitAndLoseManifest())));
@@ -76,6 +91,21 @@ class ManifestDraftTest {
         var chosen = written(open(archive.commitAndLoseManifest())).getLast();
         assertFalse(List.of(twin, archive.objects.getLast()).contains(chosen));
         assertArrayEquals(store.objects().get(twin.key()), store.objects().get(chosen.key()));
+    }
+
+    @Test
+    void anObjectIsCopiedIfItsReplacementIsHidden() throws Exception {
+        var replaced = archive.objects.getLast();
+        var repair = open(archive.commit());
+        archive.version++;
+        var replacement = archive.put(7, "v");
+        repair.replace(List.of(new Manifest.Entry(replacement, 0)), List.of());
+        var repaired = repair.write(archive::newKey);
+        archive.version++;
+        var head = open(repaired).write(archive::newKey);
+        store.delete(head.manifestKey().orElseThrow());
+        store.delete(replacement.key());
+        assertFalse(written(open(head)).contains(replaced));
     }
 
     @Test

@@ -111,14 +111,16 @@ final class VerifyRound {
         }
         var draft = ManifestDraft.open(
                 ports.store(), task.head(), false, ports.clock().wallMillis(), replica.origins());
-        if (!draft.holes().stream().allMatch(this::isMendable)) {
-            draft.holes().stream().filter(hole -> lacking(hole).isPresent()).forEach(this::leave);
+        var holes =
+                Stream.concat(draft.holes().stream(), draft.unread().stream()).toList();
+        if (!holes.stream().allMatch(this::isMendable)) {
+            holes.stream().filter(hole -> lacking(hole).isPresent()).forEach(this::leave);
             mendable.forEach(this::leave);
             return Optional.empty();
         }
         // A rebuilt part may have other objects than the comparison saw. The next round checks those.
         var losses = Stream.concat(
-                        draft.holes().stream(),
+                        holes.stream(),
                         mendable.stream()
                                 .filter(loss -> draft.rebuilt().stream()
                                         .noneMatch(part -> part.offsets().overlaps(loss.offsets()))))
