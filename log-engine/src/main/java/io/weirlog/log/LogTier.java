@@ -10,6 +10,10 @@ import java.util.function.Function;
 /// The owner sets a head before it deletes anything that the head covers. So a thread that reads the log's start first,
 /// and the head afterwards, sees no gap between the two (A2).
 public final class LogTier {
+    /// Explains [#awaitsNewerHead] to clients and operators.
+    public static final String NEWER_HEAD_AWAITED =
+            "earlier records were archived under metadata that are lost: run `weirlog archive resume --newer-heads`";
+
     private final LogContext context;
     private final LogState state;
     private volatile Optional<ArchiveHead> head = Optional.empty();
@@ -65,6 +69,15 @@ public final class LogTier {
         return known.isEmpty() || local.isAfter(known.get().end())
                 ? local
                 : known.get().start();
+    }
+
+    /// Whether a recovery is open, and the log begins after the head's end. A lost history of the metadata has then
+    /// archived the records in between, and an operator can still take its head.
+    public boolean awaitsNewerHead() {
+        return context.config().held()
+                && isEnabled()
+                && state.view().logStartOffset()
+                        > head.map(known -> known.end().value()).orElse(0L);
     }
 
     /// A5: whether the log reaches the head's end, with the history that the archive has.

@@ -12,6 +12,7 @@ import java.util.Optional;
 /// @param stable the last stable offset. After an election it may be before the archive's end
 /// @param waitingBytes from the archive's end to `stable`; an estimate
 /// @param continuesArchive whether the log reaches the archive's end, and has the archive's epoch there
+/// @param awaitsNewerHead whether a lost history has archived the records before the log
 /// @param backup present for a compacted topic
 record LogFacts(
         Offset start,
@@ -20,6 +21,7 @@ record LogFacts(
         Offset epochStart,
         long waitingBytes,
         boolean continuesArchive,
+        boolean awaitsNewerHead,
         ArchiveRetention retention,
         Optional<Backup> backup) {
     /// @param droppedDeletesEnd compaction may have removed the tombstones before it
@@ -39,6 +41,7 @@ record LogFacts(
                 view.epochStart(),
                 stable.isAfter(end) ? log.bytesFrom(end) - log.bytesFrom(stable) : 0,
                 head.isEmpty() || continues(log, head.get()),
+                log.tier().awaitsNewerHead(),
                 compacted ? ArchiveRetention.NONE : ArchiveRetention.of(log, end, trustedMillis),
                 compacted
                         ? Optional.of(new Backup(

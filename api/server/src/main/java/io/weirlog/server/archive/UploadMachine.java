@@ -2,6 +2,7 @@ package io.weirlog.server.archive;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
+import io.weirlog.log.LogTier;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -55,6 +56,10 @@ final class UploadMachine {
     Optional<Work> next(Optional<ArchiveHead> committed, LogFacts log, Now now) {
         trackWaiting(committed, log, now);
         if (busy || now.metadataIndex() < metadataIndexMin || now.millis() < retryMillis) {
+            return Optional.empty();
+        }
+        if (log.awaitsNewerHead()) {
+            failure = Optional.of(LogTier.NEWER_HEAD_AWAITED);
             return Optional.empty();
         }
         var empty = ArchiveHead.emptyAt(

@@ -9,6 +9,7 @@ import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.EpochEnd;
 import io.weirlog.log.LogSlice;
+import io.weirlog.log.LogTier;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.TimestampAndOffset;
@@ -32,6 +33,9 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
     Offset readableStart() {
         var localStart = local.logStartOffset();
         var head = local.tier().head();
+        if (local.tier().awaitsNewerHead()) {
+            return head.map(ArchiveHead::start).orElse(Offset.ZERO);
+        }
         return head.isPresent()
                         && (head.get().contents().isPresent()
                                 || head.get().start().isAfter(localStart))
@@ -53,6 +57,9 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
                 found = nothingAt(from, local.lastStableOffset(watermark));
             }
             if (head.isEmpty()) {
+                if (found.result() instanceof ReadResult.OutOfRange) {
+                    requireNewestHead();
+                }
                 return found;
             }
             var stable = found.lastStableOffset();
@@ -111,7 +118,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
     /// See [PartitionLog#endOffsetForEpoch]. The log forgets the epochs before its start.
     EpochEnd endOffsetForEpoch(LeaderEpoch asked) throws IOException {
         var known = local.endOffsetForEpoch(asked);
-        if (local.tier().head().isEmpty()
+        if (!local.tier().isEnabled()
                 || local.earliestEpoch().filter(first -> !first.isAfter(asked)).isPresent()) {
             return known;
         }
@@ -191,10 +198,18 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
     }
 
     /// Returns the head if the archive has the records just before the log.
-    private Optional<ArchiveHead> headBefore(Offset localStart) {
+    private Optional<ArchiveHead> headBefore(Offset localStart) throws ArchiveReadException {
+        requireNewestHead();
         return local.tier()
                 .head()
                 .filter(head -> head.start().isBefore(localStart) && !head.end().isBefore(localStart));
+    }
+
+    /// A reader that was told that its offset is out of range would skip records that the store has (A7).
+    private void requireNewestHead() throws ArchiveReadException {
+        if (local.tier().awaitsNewerHead()) {
+            throw new ArchiveReadException(LogTier.NEWER_HEAD_AWAITED, null);
+        }
     }
 
     private ArchivedLog archived(ArchiveHead head) throws ArchiveReadException {

@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -206,11 +208,15 @@ public final class FolderOwnership {
             // The wrong store has no notes and no checkpoints either.
             ports.marker().verify();
         }
-        var newest = compared.equals(folder.name())
-                ? Optional.<Checkpoint>empty()
-                : folder.newest(folder.checkpoints(), LOG::warn);
+        var keys = compared.equals(folder.name()) ? List.<CheckpointKey>of() : folder.checkpoints();
+        var newest = folder.newest(keys, LOG::warn);
+        Predicate<MetadataImage> containsLast =
+                keys.isEmpty() || newest.map(Checkpoint::key).equals(Optional.of(keys.getLast()))
+                        ? _ -> true
+                        : containsUnread(folder, keys.getLast());
         var stored = newest.isPresent() ? newest.get().image() : MetadataImage.EMPTY;
         Predicate<MetadataImage> containsAll = image -> continues(image, stored)
+                && containsLast.test(image)
                 && found.writers().stream()
                         .flatMap(note -> note.position().stream())
                         .allMatch(position -> image.relationTo(position).isPast());
@@ -220,6 +226,16 @@ public final class FolderOwnership {
         // This broker may only lag behind the writer.
         catchUp();
         return !containsAll.test(ports.image().get());
+    }
+
+    /// Judges a damaged checkpoint by the index in its key. Its writer had left a note of its era before.
+    private Predicate<MetadataImage> containsUnread(BackupFolder folder, CheckpointKey key) throws IOException {
+        var position = OwnerNotes.read(ports.store(), folder.name()).writers().stream()
+                .flatMap(note -> note.position().stream())
+                .max(Comparator.comparingLong(HistoryPosition::index))
+                .map(last -> new HistoryPosition(last.origin(), last.era(), Math.max(last.index(), key.index())));
+        return image -> key.index() <= image.index()
+                && position.map(at -> image.relationTo(at).isPast()).orElse(true);
     }
 
     /// Metadata below feature level 4 have no position. Their heads show another history even after the index has

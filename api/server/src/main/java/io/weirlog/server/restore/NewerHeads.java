@@ -3,6 +3,7 @@ package io.weirlog.server.restore;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogTier;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.archive.Loss;
@@ -25,12 +26,15 @@ import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.NewerHead;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.StartPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -48,7 +52,14 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
     private static final long FETCH_WAIT_MILLIS = 5_000;
 
     /// @param head with the version of the one that it would replace
-    record Found(TopicPartition id, String topic, ArchiveHead own, ArchiveHead head, long keyVersion) {
+    /// @param earlier counts if the log contradicts `head`, as after an unclean election
+    record Found(
+            TopicPartition id,
+            String topic,
+            ArchiveHead own,
+            ArchiveHead head,
+            long keyVersion,
+            Optional<Found> earlier) {
         ArchiveRequest.HeadChange change() {
             return new ArchiveRequest.HeadChange(id, head.lastEpoch().orElseThrow(), head);
         }
@@ -96,12 +107,16 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         var path = ArchiveKey.partitionFolder(folder.name(), topic.archive().id(), id.partition());
         var best = Optional.<Found>empty();
         long endMin = own.end().value() + (beganAnew ? 0 : 1);
+        var candidates = new ArrayList<Map.Entry<Long, ArchiveHead>>();
         for (var key : newestManifests(path, versionsEnd)) {
-            var head = read(key.in(path), start, own.version());
-            if (head.isPresent() && head.get().end().value() >= endMin) {
-                best = Optional.of(new Found(id, topic.name(), own, head.get(), key.version()));
-                endMin = head.get().end().value() + 1;
-            }
+            read(key.in(path), start, own.version())
+                    .filter(head -> head.end().value() >= endMin)
+                    .ifPresent(head -> candidates.add(Map.entry(key.version(), head)));
+        }
+        candidates.sort(Map.Entry.<Long, ArchiveHead>comparingByKey()
+                .thenComparing(one -> one.getValue().end()));
+        for (var one : candidates) {
+            best = Optional.of(new Found(id, topic.name(), own, one.getValue(), one.getKey(), best));
         }
         return best;
     }
@@ -136,11 +151,15 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
 
     /// Leaves out the partitions in which this cluster may have other records at the same offsets.
     List<Found> continuingLogs(List<Found> heads) {
-        return ClusterCalls.concurrently(
-                        heads, found -> Optional.of(found).filter(_ -> calls.retry(() -> continuesLog(found))))
-                .stream()
+        return ClusterCalls.concurrently(heads, this::continuing).stream()
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    private Optional<Found> continuing(Found found) {
+        return calls.retry(() -> continuesLog(found))
+                ? Optional.of(found)
+                : found.earlier().flatMap(this::continuing);
     }
 
     /// Two histories use the same leader epochs, so only the last batch that both should have tells them apart.
@@ -149,26 +168,31 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
             throw RestoreProblems.refused(found.topic() + "-" + found.id().partition()
                     + " has no leader whose log could be compared: see `weirlog explain topic " + found.topic() + "`");
         }
-        if (!extendsArchive(found)) {
-            return false;
-        }
+
         long start = offset(found, StartPosition.newBuilder().setEarliest(StartPosition.Earliest.getDefaultInstance()));
         long end = offset(found, StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()));
         long last = Math.min(end, found.head().end().value()) - 1;
-        if (last < Math.max(start, found.own().end().value())) {
-            return true;
-        }
         try {
-            return archivedBatch(found.head(), new Offset(last)).equals(Optional.of(localBatch(found, last)));
+            if (!extendsArchive(found)) {
+                return false;
+            }
+            var local = last < Math.max(start, found.own().end().value())
+                    ? Optional.<ByteBuffer>empty()
+                    : localBatch(found, last);
+            return local.isEmpty() || local.equals(archivedBatch(found.head(), new Offset(last)));
         } catch (MalformedBatchException e) {
             throw new DamagedObjectException(found.head().manifestKey().orElseThrow(), String.valueOf(e.getMessage()));
         }
     }
 
-    /// The other history sweeps the manifests that it has replaced, so a missing one is no contradiction.
-    private boolean extendsArchive(Found found) throws IOException {
+    /// The other history sweeps the manifests that it has replaced, so a missing one is no contradiction. Its repairs
+    /// put the same batches into other objects.
+    private boolean extendsArchive(Found found) throws IOException, MalformedBatchException {
         try {
-            return !found.own().end().isAfter(found.head().start()) || includes(found.head(), found.own(), source());
+            return !found.own().end().isAfter(found.head().start())
+                    || includes(found.head(), found.own(), source())
+                    || archivedBatch(found.head(), found.own().end().plus(-1))
+                            .equals(archivedBatch(found.own(), found.own().end().plus(-1)));
         } catch (IOException e) {
             if (!Loss.isCause(e)) {
                 throw e;
@@ -204,7 +228,8 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                 .getOffset();
     }
 
-    private ByteBuffer localBatch(Found found, long offset) throws MalformedBatchException {
+    /// Returns nothing if the log begins later, because the other history has deleted the local copy.
+    private Optional<ByteBuffer> localBatch(Found found, long offset) throws MalformedBatchException {
         var request = FetchRequest.newBuilder()
                 .setForm(RecordForm.RECORD_FORM_BATCHES)
                 .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED)
@@ -217,13 +242,23 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                 .setPartition(found.id().partition())
                 .setOffset(offset);
         var fetched = calls.call(
-                ConsumerServiceGrpc.getFetchMethod(),
-                request.build(),
-                response -> Stream.of(response.getPartitions(0).getProblem()));
-        return batchAt(fetched.getPartitions(0).getBatches().asReadOnlyByteBuffer(), offset)
-                .orElseThrow(() -> new ProblemException(RestoreProblems.transientFailure(
-                        ErrorReason.ERROR_REASON_STORAGE_FAILED,
-                        "the leader of topic " + found.topic() + " sent no batch")));
+                        ConsumerServiceGrpc.getFetchMethod(),
+                        request.build(),
+                        response -> Stream.of(response.getPartitions(0).getProblem())
+                                .filter(problem -> !isBeforeLog(problem)))
+                .getPartitions(0);
+        var batch = batchAt(fetched.getBatches().asReadOnlyByteBuffer(), offset);
+        if (batch.isEmpty() && !isBeforeLog(fetched.getProblem())) {
+            throw new ProblemException(RestoreProblems.transientFailure(
+                    ErrorReason.ERROR_REASON_STORAGE_FAILED,
+                    "the leader of topic " + found.topic() + " sent no batch"));
+        }
+        return batch;
+    }
+
+    private static boolean isBeforeLog(Problem problem) {
+        return problem.getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
+                || problem.getMessage().contains(LogTier.NEWER_HEAD_AWAITED);
     }
 
     private Optional<ByteBuffer> archivedBatch(ArchiveHead head, Offset offset)

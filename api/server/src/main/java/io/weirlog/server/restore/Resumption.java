@@ -11,14 +11,17 @@ import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.OwnerNotes;
+import io.weirlog.v1.BrokerArchiveStatus;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveResponse;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// Moves a cluster out of a folder that a successor or another history has taken. It deletes nothing: the old folder
 /// becomes another cluster's backup, whose objects this one reads. The move is the last step, so a repetition finishes
@@ -41,7 +44,7 @@ final class Resumption {
         FeatureGate.refusal(image.featureLevel(), Feature.ARCHIVE_OWNERS).ifPresent(ClusterCalls::requireAccepted);
         var old = new BackupFolder(ownership.unguardedStore(), context.own().name());
         ownership.refresh();
-        boolean isTaken = ownership.conflict().isPresent();
+        boolean isTaken = ownership.conflict().isPresent() || isTakenForAnyBroker();
         var newest = old.newest(old.checkpoints(), _ -> {});
         var other = isTaken && newest.isPresent() ? newest.get().image() : MetadataImage.EMPTY;
         var search = new NewerHeads(old, calls, image, other);
@@ -67,16 +70,24 @@ final class Resumption {
             response.setFolder(folder);
         }
         var chosen = Set.copyOf(taken);
-        heads.stream()
-                .sorted(Comparator.comparing(chosen::contains))
-                .limit(LISTED_MAX)
-                .forEach(head -> response.addHeads(head.describe(chosen.contains(head))));
+        var listed = Stream.concat(heads.stream().filter(head -> !chosen.contains(head)), taken.stream())
+                .toList();
+        listed.stream().limit(LISTED_MAX).forEach(head -> response.addHeads(head.describe(chosen.contains(head))));
         other.topics().stream()
                 .filter(topic -> BackupTopics.sizeBytes(topic) > 0 && !isCovered(topic, image))
                 .map(TopicImage::name)
                 .limit(LISTED_MAX)
                 .forEach(response::addOtherTopics);
-        return response.setHeadCount(heads.size()).setTakenCount(taken.size()).build();
+        return response.setHeadCount(listed.size()).setTakenCount(taken.size()).build();
+    }
+
+    /// A late checkpoint of a lost history stops only the brokers that start while it is the newest.
+    private boolean isTakenForAnyBroker() {
+        return calls
+                .call(ClusterServiceGrpc.getDescribeArchiveMethod(), DescribeArchiveRequest.getDefaultInstance())
+                .getBrokersList()
+                .stream()
+                .anyMatch(BrokerArchiveStatus::getFolderTaken);
     }
 
     /// Whether this cluster has the topic's archived records, or has searched for all its newer heads.

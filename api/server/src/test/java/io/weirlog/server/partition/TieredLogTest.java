@@ -149,6 +149,14 @@ class TieredLogTest {
     }
 
     @Test
+    void readersWaitInARecoveryForRecordsThatALostHistoryHasArchived() throws Exception {
+        log.local().deleteRecordsBefore(END);
+        log.local().reconfigure(LogConfig.builder().held(true).build());
+        assertThrows(ArchiveReadException.class, () -> read(log, 20));
+        assertThrows(ArchiveReadException.class, () -> log.findByTimestamp(30, END));
+    }
+
+    @Test
     void aBrokerWithoutAStoreNamesTheMissingKey() {
         var without = new TieredLog(ID, CURRENT, log.local(), Optional.empty());
         assertTrue(assertThrows(ArchiveReadException.class, () -> read(without, 0))

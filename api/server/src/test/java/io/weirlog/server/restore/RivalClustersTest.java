@@ -86,6 +86,26 @@ class RivalClustersTest {
     }
 
     @Test
+    void aSnapshotOfARunningNodeNoticesALaterHistoryWhoseCheckpointsAreDamaged() throws Exception {
+        archiveTen("x");
+        try (var old = start("old", A_DAY)) {
+            write(old.client(), "x", 0, 1);
+            scene.awaitBackup(old.client(), "x");
+            copy("old/metadata", "metadata");
+            write(old.client(), "x", 0, 1);
+            scene.awaitBackup(old.client(), "x");
+        }
+        for (var file : scene.files("/checkpoints/", "")) {
+            Files.write(file, new byte[1]);
+        }
+        Files.move(folder.resolve("old/metadata"), folder.resolve("lost"));
+        copy("metadata", "old/metadata");
+        try (var copy = start("old", A_DAY)) {
+            awaitStopped(copy, "another history");
+        }
+    }
+
+    @Test
     void aColdCopyThatKeepsItsOwnHeadRebuildsTheSweptManifest() throws Exception {
         archiveTen("x");
         copy("old", "copy");
