@@ -49,4 +49,7 @@ interface Activity {
 
     /// Checks the cluster at rest.
     default void check() {}
+
+    /// Continues the run without this cluster.
+    default void afterwards() {}
 }

@@ -8,6 +8,9 @@ final class ArchiveBugPatches {
     private static final String RULES = "io.weirlog.metadata.core.ArchiveRules";
     private static final String TIER = "io.weirlog.log.LogTier";
     private static final String UPLOADS = "io.weirlog.server.archive.";
+    private static final String WAITS = "io.weirlog.server.grpc.admin.ArchiveWaits";
+
+    private static final String RESTORES = "io.weirlog.server.restore.";
 
     private ArchiveBugPatches() {}
 
@@ -44,6 +47,29 @@ final class ArchiveBugPatches {
                 List.of(
                         new Patch.Returns(UPLOADS + "UploadMachine", "lacksDeletes", false),
                         new Patch.Returns(UPLOADS + "UploadRound", "hasMissedDeletes", false));
+            case LOST_HEADS_OUT_OF_RANGE -> List.of(new Patch.Returns(TIER, "awaitsNewerHead", false));
+            default -> ofBackups(bug);
+        };
+    }
+
+    private static List<Patch> ofBackups(Bug bug) {
+        return switch (bug) {
+            case SUCCESSOR_LEAVES_NO_SIGN ->
+                List.of(
+                        new Patch.Skip("io.weirlog.server.store.OwnerNotes", "handOver"),
+                        new Patch.Skip(RESTORES + "BackupFolder", "markUsedBy"));
+            case OLDER_COPY_OWNS_FOLDER ->
+                List.of(new Patch.Returns(RESTORES + "FolderOwnership", "isOtherHistory", false));
+            case MANIFEST_NOT_REBUILT -> List.of(new Patch.Returns("io.weirlog.log.archive.Loss", "isCause", false));
+            case ARCHIVE_NOT_VERIFIED -> List.of(new Patch.Returns(UPLOADS + "VerifyMachine", "isDue", false));
+            case DECAYED_BACKUP_RESTORED -> List.of(new Patch.Skip(RESTORES + "TopicRestore", "failIfDamaged"));
+            case RESTORE_REVIVES_TOPIC -> List.of(new Patch.Returns(RESTORES + "TopicPlan", "wasDeleted", false));
+            case RESTORED_GROUP_SKIPS -> List.of(new Patch.Returns(RESTORES + "SettledPositions", "isArchived", true));
+            case RESTORE_IGNORES_TIME -> List.of(former(RESTORES + "RestoreSource", "at", "hasAt", "hasNoTime"));
+            case TAIL_DELETED_WITH_TOPIC -> List.of(former(WAITS, "beforeDeletion", "archivePrefix", "noFolder"));
+            case EXPIRY_WAITS_FOR_STORE ->
+                List.of(new Patch.Skip("io.weirlog.replication.partition.LogMaintenance", "expireUnarchived"));
+            case SWITCHED_OFF_BEFORE_DOWNLOAD -> List.of(new Patch.Returns(WAITS, "needsDownloads", false));
             default -> List.of();
         };
     }

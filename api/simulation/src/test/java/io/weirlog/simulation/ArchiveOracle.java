@@ -13,7 +13,9 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.store.UseMarks;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,22 +53,29 @@ final class ArchiveOracle {
                 .forEach(archive -> archive.heads()
                         .forEach((partition, head) -> heads.put(new TopicPartition(archive.id(), partition), head)));
         heads.keySet().forEach(this::truth);
+        var position = cluster.metadata.length() - 1;
+        if (cluster.metadata.wentBack(position - 1, position)) {
+            needed.rollBack();
+            truths.forEach((id, truth) -> truth.rollBack(Optional.ofNullable(heads.get(id))));
+        }
         truths.forEach((id, truth) -> {
             var head = Optional.ofNullable(heads.get(id));
             if (!head.equals(truth.head)) {
                 var before = truth.keys;
                 head.ifPresentOrElse(next -> accept(id, truth, next), () -> forget(id, truth));
                 needed.replace(before, truth.keys, state.index());
+            } else if (head.isEmpty()
+                    && !state.history().recovery().open()
+                    && state.topics().byId(id.topicId()).isEmpty()) {
+                // Only a lost history knew the topic, or it was found and deleted.
+                needed.replace(truth.keys, List.of(), 0);
+                truth.keys = List.of();
             }
         });
     }
 
     private void accept(TopicPartition id, ArchiveTruth truth, ArchiveHead head) {
-        try {
-            new HeadCheck(cluster, store, id, truth, head).accept(plan);
-        } catch (IOException e) {
-            throw new ClusterOracle.Violation("A3, A4: " + head + " cannot be read: " + e.getMessage());
-        }
+        new HeadCheck(cluster, store, id, truth, head).accept(plan);
     }
 
     private void forget(TopicPartition id, ArchiveTruth truth) {
@@ -93,7 +102,7 @@ final class ArchiveOracle {
     void look(SimLife life, TopicPartition id, PartitionLog log) {
         var truth = truth(id);
         truth.writtenEnd = Math.max(truth.writtenEnd, log.logEndOffset().value());
-        if (log.logStartOffset().value() > Math.max(truth.end(), truth.goneEnd())) {
+        if (log.logStartOffset().value() > Math.max(Math.max(truth.end(), truth.lostEnd), truth.goneEnd())) {
             throw new ClusterOracle.Violation("A2: the log of p%s on %s begins at %s, after %s"
                     .formatted(id.partition(), life, log.logStartOffset(), truth.head));
         }
@@ -152,6 +161,7 @@ final class ArchiveOracle {
         if (!cluster.plan.compacted()
                 && plan.localBytes().isPresent()
                 && localBytes.isEmpty()
+                && plan.retentionMillis().isEmpty()
                 && log.lastStableOffset(end).equals(end)
                 && log.logStartOffset().value() > truth.start()) {
             return Optional.of("lacks the records before " + log.logStartOffset() + ", which local retention keeps");
@@ -172,16 +182,32 @@ final class ArchiveOracle {
                         && objects.getFirst().latestTimestampMillis() < SimNode.FIRST_WALL_MILLIS);
     }
 
+    /// The uploads from before a recovery may be the last copy of their records. A resumption that has failed leaves
+    /// a mark.
+    private long firstSweptVersion(MetadataImage image, String prefix) {
+        try {
+            return Math.max(image.history().skipped(), new UseMarks(store.sound, prefix).versionsEnd(List.of()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /// The store has only what the heads name, and uploads on top of these heads, which may still be committed.
     void checkSwept() {
         check(cluster.metadata.latest().archives().deleted().isEmpty(), "orphan: a deleted topic is never forgotten");
         var left = new TreeSet<>(store.sound.objects().keySet());
-        left.removeIf(key -> key.equals(SimStore.MARKER)
-                || key.startsWith(SimArchive.PREFIX + "/owners/")
-                || key.startsWith(SimStore.CHECKPOINTS));
+        var image = MetadataImage.of(cluster.metadata.latest());
+        var prefix = image.archivePrefix().orElseThrow();
+        var versionMin = firstSweptVersion(image, prefix);
+        left.removeIf(key -> !key.startsWith(ArchiveKey.topicsFolder(prefix))
+                || ArchiveKey.parse(key).orElseThrow().version() < versionMin);
         truths.forEach((id, truth) -> {
-            truth.keys.forEach(key -> check(left.remove(key), "A4: %s is missing", key));
-            var folder = ArchiveKey.partitionFolder(SimArchive.PREFIX, id.topicId(), id.partition());
+            var keys = truth.head
+                    .map(head -> StoredHead.read(store.ever, head).keys())
+                    .orElse(List.of());
+            keys.forEach(key -> check(store.sound.objects().containsKey(key), "A4: %s is missing", key));
+            keys.forEach(left::remove);
+            var folder = ArchiveKey.partitionFolder(prefix, id.topicId(), id.partition());
             if (truth.head.isPresent()
                     && left.removeIf(key ->
                             key.startsWith(folder + truth.head.orElseThrow().version() + "-"))) {

@@ -5,6 +5,7 @@ import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.archive.UploadConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -15,13 +16,17 @@ import java.util.Set;
 /// @param localBytes `local.retention.bytes`; empty: segments expire by their age, as soon as they are archived
 /// @param retentionMillis how long after the start of the run the first record expires
 /// @param switches whether `remote.storage.enable` is switched on and off
+/// @param sequel matters only with [Operation#CLUSTER_RESTORE]
 record ArchivePlan(
         UploadConfig uploads,
         CacheConfig cache,
         OptionalInt localBytes,
         OptionalInt retentionBytes,
         OptionalInt retentionMillis,
-        boolean switches) {
+        boolean switches,
+        long keepMillis,
+        Sequel sequel) {
+    static final long KEEP_MILLIS = 300;
 
     /// A compacted topic has no retention. The oracle of retention by time needs clocks that agree.
     static ArchivePlan of(Random random, Set<Ingredient> ingredients) {
@@ -47,7 +52,14 @@ record ArchivePlan(
                 retention == 1 && !ingredients.contains(Fault.CLOCK_STEP)
                         ? OptionalInt.of(1_000 + random.nextInt(2_000))
                         : OptionalInt.empty(),
-                switches);
+                switches,
+                KEEP_MILLIS,
+                List.of(Sequel.values()).get(random.nextInt(Sequel.values().length)));
+    }
+
+    ArchivePlan later(long keep) {
+        return new ArchivePlan(
+                uploads, cache, localBytes, OptionalInt.empty(), OptionalInt.empty(), false, keep, sequel);
     }
 
     Map<String, String> configs() {

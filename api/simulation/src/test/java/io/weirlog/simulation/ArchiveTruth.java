@@ -22,6 +22,11 @@ final class ArchiveTruth {
     /// The end of the longest log that a replica has had.
     long writtenEnd;
 
+    /// The range of the last head of a lost history. Replicas have deleted their copies by it.
+    long lostStart;
+
+    long lostEnd;
+
     private final boolean switches;
 
     ArchiveTruth(boolean switches) {
@@ -38,7 +43,17 @@ final class ArchiveTruth {
 
     /// Readers may miss the records before this offset. While the archive is off, records go without a head.
     long goneEnd() {
-        return Math.max(start(), switches ? releasedEnd : 0);
+        return Math.max(Math.max(start(), lostStart), switches ? releasedEnd : 0);
+    }
+
+    /// The metadata go back to an older head.
+    void rollBack(Optional<ArchiveHead> older) {
+        lostStart = goneEnd();
+        lostEnd = end();
+        release(lostStart);
+        head = older;
+        objects = List.of();
+        records.tailMap(end()).clear();
     }
 
     void release(long end) {

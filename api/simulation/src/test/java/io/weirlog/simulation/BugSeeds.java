@@ -71,6 +71,7 @@ final class BugSeeds {
             case Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES -> -2;
             case Workload.COMPACTION -> 1;
             case Workload _ -> 6;
+            case Operation.CLUSTER_RESTORE -> 3;
             case Fault.UNCLEAN_ELECTION, Fault.FORCE_SINGLE, Fault.OLDER_NODES -> 5;
             case Fault fault when Fault.LAST.contains(fault) || fault == Fault.HANGS -> 3;
             case Operation _, Fault _ -> 1;
@@ -168,8 +169,23 @@ final class BugSeeds {
             case ARCHIVED_ON_FORMER_HEAD -> plan.compacted();
             case BACKUP_MISSES_TOMBSTONES -> plan.compacted() && plan.has(Fault.STORE_OUTAGE);
             case TAIL_COPIED_WITHOUT_PRODUCERS -> !plan.compacted() && commitsInAbsence(plan) && plan.transactions();
+            case LOST_HEADS_OUT_OF_RANGE -> !plan.compacted() && plan.has(Fault.FORCE_SINGLE);
+            case SUCCESSOR_LEAVES_NO_SIGN -> plays(plan, Sequel.OLD_CLUSTER_RETURNS);
+            case OLDER_COPY_OWNS_FOLDER, MANIFEST_NOT_REBUILT -> plays(plan, Sequel.OLDER_COPY);
+            case ARCHIVE_NOT_VERIFIED -> plays(plan, Sequel.DECAYING_ARCHIVE);
+            case DECAYED_BACKUP_RESTORED -> plays(plan, Sequel.DECAYED_BACKUP);
+            case RESTORE_REVIVES_TOPIC, TAIL_DELETED_WITH_TOPIC -> plays(plan, Sequel.REPEATED_RESTORE);
+            case RESTORED_GROUP_SKIPS -> plays(plan, Sequel.LAGGING_RESULTS);
+            case RESTORE_IGNORES_TIME, EXPIRY_WAITS_FOR_STORE -> plays(plan, Sequel.LOWERED_RETENTION);
+            case SWITCHED_OFF_BEFORE_DOWNLOAD -> plays(plan, Sequel.SWITCH_OFF);
             default -> !plan.compacted();
         };
+    }
+
+    private static boolean plays(SimPlan plan, Sequel sequel) {
+        return plan.has(Operation.CLUSTER_RESTORE)
+                && !plan.compacted()
+                && plan.archive().orElseThrow().sequel() == sequel;
     }
 
     /// Whether the watermark stands still as soon as one replica is missing. That replica then stays eligible.

@@ -24,6 +24,9 @@ public final class ClusterSim {
     static final String TOPIC_NAME = "t";
     static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
+    /// Empty for the first cluster of a run. The later ones are those of [SimDisaster].
+    final String name;
+
     /// Runs everything that is no broker. Its threads may make blocking gRPC calls.
     final SimHost clients;
 
@@ -62,13 +65,18 @@ public final class ClusterSim {
     private long lastOutageMicros;
 
     ClusterSim(long seed, SimSwitches switches, Optional<PrintStream> story) {
-        this.world = new SimWorld(seed, story);
-        this.clients = new SimHost(this, "client");
-        this.plan = SimPlan.of(seed);
+        this("", new SimWorld(seed, story), SimPlan.of(seed), switches, Optional.empty());
+    }
 
+    /// @param shared the store of an earlier cluster
+    ClusterSim(String name, SimWorld world, SimPlan plan, SimSwitches switches, Optional<SimStore> shared) {
+        this.name = name;
+        this.world = world;
+        this.clients = new SimHost(this, "client");
+        this.plan = plan;
         this.switches = switches;
         this.network = new SimNetwork(world, plan.nodes());
-        this.metadata = new SimMetadata(world, switches, new MetadataWatch(this)::committed);
+        this.metadata = new SimMetadata(world, name, switches, new MetadataWatch(this)::committed);
         this.controller = new SimController(this);
         this.oracle = new ClusterOracle(this);
         this.producers = new SimProducers(this);
@@ -83,7 +91,7 @@ public final class ClusterSim {
         this.damage = new SimDamage(this);
         this.hangs = new SimHangs(this);
         this.rot = new SimRot(this);
-        this.archive = plan.archive().map(chosen -> new SimArchive(this, chosen));
+        this.archive = plan.archive().map(chosen -> new SimArchive(this, chosen, shared));
         this.tier = archive.filter(_ -> !plan.compacted()).map(present -> present.oracle);
         for (var i = 0; i < plan.partitions(); i++) {
             partitionIds.add(new TopicPartition(TOPIC, i));
@@ -179,6 +187,15 @@ public final class ClusterSim {
         return tier.isPresent() && id.topicId().equals(TOPIC);
     }
 
+    /// Only the first cluster has a main topic, and oracles that look into its brokers.
+    boolean isFirst() {
+        return name.isEmpty();
+    }
+
+    void setCalm(boolean isCalm) {
+        calm = isCalm;
+    }
+
     boolean isCalm() {
         return calm;
     }
@@ -262,6 +279,7 @@ public final class ClusterSim {
         partitionIds.stream().filter(id -> !isLeftWithoutReplicas(id)).forEach(oracle.end::checkEnd);
         activities.forEach(Activity::check);
         hangs.checkAtRest(rest);
+        activities.forEach(Activity::afterwards);
     }
 
     void runFor(long micros) {

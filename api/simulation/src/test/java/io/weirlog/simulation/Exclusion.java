@@ -41,11 +41,6 @@ record Exclusion(String name, Set<? extends Ingredient> these, Set<? extends Ing
                     Set.of(Fault.OLDER_NODES),
                     "the model of the quorum keeps one lost history"),
             new Exclusion(
-                    "archive's history",
-                    Fault.ROLLBACKS,
-                    union(Fault.OF_STORE, Workload.ARCHIVE, Operation.TOPIC_RESTORES),
-                    "the heads of the archive go back with the metadata, and a recovery does not rebuild them"),
-            new Exclusion(
                     "loss beside a rollback",
                     Fault.ROLLBACKS,
                     union(Fault.LOSSES, Fault.WIPE, Fault.DAMAGED_TAIL, Fault.BATCH_BITS),

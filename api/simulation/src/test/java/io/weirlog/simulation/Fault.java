@@ -77,6 +77,8 @@ enum Fault implements Ingredient {
     STORE_STALL,
     /// Some reads find a wrong bit, a shortened object, or none.
     STORE_GARBLED,
+    /// Reads and listings miss some objects of topics for a while, as in a lagging copy of a bucket.
+    STORE_HIDING,
     /// All processes are killed, and the machines go on.
     LAST_KILL,
     /// All machines lose power.
@@ -86,6 +88,18 @@ enum Fault implements Ingredient {
 
     /// See [SimFaults].
     static final Set<Fault> STRIKES = EnumSet.range(KILL, CRASH_AND_CUT);
+    /// The strikes that lose no synced record and need no operator.
+    static final Set<Fault> HARMLESS = EnumSet.of(
+            KILL,
+            LOSSY_CRASH,
+            PAUSE,
+            ISOLATE,
+            CONTROLLER_UNREACHABLE,
+            CONNECTION_RESET,
+            CLEAN_RESTART,
+            CONTROLLER_CHANGE,
+            SLOW_METADATA);
+
     /// See [SimRot].
     static final Set<Fault> ROT = EnumSet.range(BATCH_BITS, READ_ERRORS);
     /// See [SimLosses].
@@ -94,7 +108,7 @@ enum Fault implements Ingredient {
     static final Set<Fault> ROLLBACKS = EnumSet.of(FORCE_SINGLE, OLDER_NODES);
 
     /// See [SimStore]. They take effect only in a run with an archive.
-    static final Set<Fault> OF_STORE = EnumSet.range(STORE_OUTAGE, STORE_GARBLED);
+    static final Set<Fault> OF_STORE = EnumSet.range(STORE_OUTAGE, STORE_HIDING);
     /// See [SimLastFault].
     static final Set<Fault> LAST = EnumSet.range(LAST_KILL, LAST_WIPE);
 }

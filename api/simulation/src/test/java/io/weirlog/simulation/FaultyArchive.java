@@ -17,6 +17,14 @@ public final class FaultyArchive {
         return ((PartitionView.Leading) view).log().logEndOffset();
     }
 
+    public static boolean hasNoTime(Object request) {
+        return false;
+    }
+
+    public static Optional<String> noFolder(Object image) {
+        return Optional.empty();
+    }
+
     public static long never(Object config) {
         return Long.MAX_VALUE;
     }

@@ -8,14 +8,9 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.archive.Manifest;
-import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.record.RecordBatch;
-import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.simulation.LogContent.Entry;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,20 +32,15 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
     }
 
     /// Validates the head, and makes it the truth.
-    void accept(ArchivePlan plan) throws IOException {
+    void accept(ArchivePlan plan) {
         checkFence();
-        var keys = new ArrayList<String>();
-        var objects = List.<ArchivedObject>of();
+        var stored = StoredHead.read(store.ever, head);
+        var objects = stored.objects();
         if (head.manifestKey().isPresent()) {
-            Manifest.Source source = key -> {
-                keys.add(key);
-                return Manifest.Source.of(store.sound).read(key);
-            };
-            var manifest = source.read(head.manifestKey().get());
-            objects = manifest.objectsFrom(head.start(), source);
-            objects.forEach(object -> keys.add(object.key()));
-            keys.forEach(key -> check(store.holds(key), "A3, A4: a head names %s, which is not stored", key));
-            readObjects(manifest, objects);
+            store.needed
+                    .vouchedFor(stored.keys())
+                    .forEach(key -> check(store.holds(key), "A3, A4: a head names %s, which is not stored", key));
+            readObjects(stored.manifest(), objects);
         }
         if (isBackup()) {
             checkKeys();
@@ -64,7 +54,7 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
         }
         truth.head = Optional.of(head);
         truth.objects = objects;
-        truth.keys = keys;
+        truth.keys = stored.keys();
     }
 
     /// Promotions rely on the fence by epoch, and sweeps on that by version. A breach rarely does visible harm.
@@ -87,14 +77,14 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
         }
     }
 
-    private void readObjects(Manifest manifest, List<ArchivedObject> objects) throws IOException {
+    private void readObjects(Manifest manifest, List<ArchivedObject> objects) {
         if (isBackup() && !truth.objects.isEmpty() && !truth.objects.contains(objects.getFirst())) {
             cluster.world.count("archive: backup uploaded anew");
             truth.records.clear();
         }
         for (var object : objects) {
             if (!truth.objects.contains(object)) {
-                read(manifest, object);
+                read(object);
             }
         }
         var start = head.start().value();
@@ -106,18 +96,22 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
                 "A1: %s has a gap: %s",
                 head,
                 objects);
+        truth.records
+                .subMap(Math.clamp(truth.lostStart, start, end), end)
+                .forEach((offset, entry) -> check(
+                        manifest.epochAt(new Offset(offset)).equals(Optional.of(new LeaderEpoch(entry.epoch()))),
+                        "A1: %s at %s contradicts the epochs %s",
+                        entry,
+                        offset,
+                        manifest.epochs()));
     }
 
-    private void read(Manifest manifest, ArchivedObject object) throws IOException {
+    private void read(ArchivedObject object) {
         cluster.world.tookEffect(Workload.ARCHIVE);
-        var reader = ObjectReader.open(store.sound, object);
-        var aborted = AbortedBatches.ofLog(reader.footer().aborted());
-        for (var block : reader.footer().blocks()) {
-            var bytes = reader.read(block);
-            for (var at = 0; at < bytes.limit(); at += RecordBatch.at(bytes, at).sizeBytes()) {
-                var batch = RecordBatch.at(bytes, at);
-                check(batch.crcIsValid(), "A1: %s has a damaged batch", object);
-                LogContent.visit(
+        StoredHead.forEachBatch(
+                store.ever,
+                object,
+                (batch, isAborted) -> LogContent.visit(
                         batch,
                         Math.max(head.start().value(), object.start().value()),
                         Long.MAX_VALUE,
@@ -128,19 +122,11 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
                                     "A1: %s replaces the archived record at %s",
                                     entry,
                                     offset);
-                            check(
-                                    manifest.epochAt(new Offset(offset))
-                                            .equals(Optional.of(new LeaderEpoch(entry.epoch()))),
-                                    "A1: %s at %s contradicts the epochs %s",
-                                    entry,
-                                    offset,
-                                    manifest.epochs());
-                            if (isOfMainTopic()) {
-                                checkDecided(offset, entry, aborted.has(batch));
+
+                            if (isOfMainTopic() && !cluster.oracle.truth(id).isForked()) {
+                                checkDecided(offset, entry, isAborted);
                             }
-                        });
-            }
-        }
+                        }));
     }
 
     private void checkDecided(long offset, Entry entry, boolean isListedAsAborted) {

@@ -24,6 +24,24 @@ final class MetadataWatch {
     }
 
     void committed(MetadataState state, List<MetadataEvent> events) {
+        if (cluster.isFirst()) {
+            check(state, events);
+        } else {
+            cluster.archive.orElseThrow().store.living.committed(cluster.name, state);
+        }
+        var position = cluster.metadata.length() - 1;
+        cluster.controller.tasks.feed.reached(position);
+        for (var node : cluster.nodes()) {
+            node.life()
+                    .ifPresent(life -> life.after(500 + cluster.faults.metadataDelayMicros(), () -> {
+                        if (cluster.network.reachesController(node.number())) {
+                            life.feed().reached(position);
+                        }
+                    }));
+        }
+    }
+
+    private void check(MetadataState state, List<MetadataEvent> events) {
         cluster.oracle.recovery.committed(state);
         cluster.archive.ifPresent(archive -> archive.oracle.committed(state));
         for (var event : events) {
@@ -55,16 +73,6 @@ final class MetadataWatch {
         }
         if (state.topics().byId(ClusterSim.TOPIC).isPresent()) {
             cluster.partitionIds().forEach(cluster.oracle.replicas::checkInSync);
-        }
-        var position = cluster.metadata.length() - 1;
-        cluster.controller.tasks.feed.reached(position);
-        for (var node : cluster.nodes()) {
-            node.life()
-                    .ifPresent(life -> life.after(500 + cluster.faults.metadataDelayMicros(), () -> {
-                        if (cluster.network.reachesController(node.number())) {
-                            life.feed().reached(position);
-                        }
-                    }));
         }
     }
 

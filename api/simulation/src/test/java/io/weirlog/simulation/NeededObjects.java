@@ -14,6 +14,9 @@ final class NeededObjects {
     private final Map<String, Long> namedUntil = new HashMap<>();
     /// A deletion that has failed may still take effect.
     private final Set<String> doomed = new HashSet<>();
+    /// A lost history had stopped naming these, so it may have deleted them.
+    private final Set<String> released = new HashSet<>();
+
     private long floorIndex;
 
     void keepFrom(long index) {
@@ -23,10 +26,29 @@ final class NeededObjects {
     /// A head has changed at this metadata index.
     void replace(List<String> before, List<String> after, long index) {
         before.forEach(key -> namedUntil.put(key, index - 1));
-        for (var key : after) {
+        for (var key : vouchedFor(after)) {
             check(!doomed.contains(key), "A4: a head names %s, which a sweep has deleted", key);
             namedUntil.put(key, Long.MAX_VALUE);
         }
+    }
+
+    /// The metadata go back, and their heads may name objects again.
+    void rollBack() {
+        namedUntil.forEach((key, index) -> {
+            if (index < Long.MAX_VALUE) {
+                released.add(key);
+            }
+        });
+        namedUntil.keySet().removeAll(released);
+    }
+
+    /// Returns those of a head's keys that must exist.
+    List<String> vouchedFor(List<String> keys) {
+        return keys.stream().filter(key -> !released.contains(key)).toList();
+    }
+
+    boolean isDoomed(String key) {
+        return doomed.contains(key);
     }
 
     void deleting(String key) {

@@ -12,6 +12,8 @@ enum Operation implements Ingredient {
     TOPIC_DELETIONS(cluster -> new SimDeletedTopics(cluster, false)),
     /// It takes effect only in a run with an archive.
     TOPIC_RESTORES(cluster -> new SimDeletedTopics(cluster, true)),
+    /// It needs an archive too.
+    CLUSTER_RESTORE(SimDisaster::new),
     CONFIG_CHANGES(SimConfigChanges::new),
     RECORD_DELETIONS(SimRecordDeletions::new),
     RISING_LEVEL(SimRisingLevel::new);

@@ -26,31 +26,26 @@ final class SimArchive implements Activity {
 
     final ArchivePlan plan;
     final ArchiveOracle oracle;
-    private final SimStore store;
+    final SimStore store;
     private final ClusterSim cluster;
     private final SimWorld world;
     private final Random random;
     private final List<SimHistoryReader> readers = new ArrayList<>();
 
-    SimArchive(ClusterSim cluster, ArchivePlan plan) {
+    SimArchive(ClusterSim cluster, ArchivePlan plan, Optional<SimStore> shared) {
         this.cluster = cluster;
         this.plan = plan;
         this.world = cluster.world;
         this.random = world.random("archive");
-        var needed = new NeededObjects();
-        this.store = new SimStore(world, needed);
-        this.oracle = new ArchiveOracle(cluster, plan, store, needed);
+        this.store = shared.orElseGet(() -> new SimStore(world));
+        this.oracle = new ArchiveOracle(cluster, plan, store, store.needed);
     }
 
     @Override
     public void start() {
         var troubles = cluster.plan.among(Fault.OF_STORE);
         if (!troubles.isEmpty()) {
-            cluster.untilCalm(
-                    random,
-                    1_200_000,
-                    () -> store.suffer(
-                            troubles.get(random.nextInt(troubles.size())), 50_000 + random.nextInt(600_000)));
+            cluster.untilCalm(random, 1_200_000, this::troubleStore);
         }
         if (plan.retentionBytes().isEmpty() && plan.localBytes().orElse(0) % 3 > 0) {
             // The replicas download their history, and give it up again.
@@ -74,6 +69,13 @@ final class SimArchive implements Activity {
             world.after(
                     800_000 + random.nextInt(500_000),
                     () -> store.suffer(Fault.STORE_OUTAGE, cluster.plan.calmMicros()));
+        }
+    }
+
+    void troubleStore() {
+        var troubles = cluster.plan.among(Fault.OF_STORE);
+        if (!troubles.isEmpty()) {
+            store.suffer(troubles.get(random.nextInt(troubles.size())), 50_000 + random.nextInt(600_000));
         }
     }
 

@@ -14,8 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Makes a client's calls, each to a random broker. It is used on the threads of [ClusterSim#clients].
-record SimCaller(ClusterSim cluster, Random random) {
-    private static final long DEADLINE_MICROS = 1_500_000;
+record SimCaller(ClusterSim cluster, Random random, long deadlineMicros) {
+    SimCaller(ClusterSim cluster, Random random) {
+        this(cluster, random, cluster.plan.scaled(1_500_000));
+    }
 
     /// Returns nothing if the call fails. The request may still take effect then.
     <Q, R> Optional<R> call(MethodDescriptor<Q, R> method, Q request) {
@@ -23,8 +25,7 @@ record SimCaller(ClusterSim cluster, Random random) {
     }
 
     <Q, R> Optional<R> call(MethodDescriptor<Q, R> method, Q request, Consumer<Problem> onFailure) {
-        var options =
-                CallOptions.DEFAULT.withDeadlineAfter(cluster.plan.scaled(DEADLINE_MICROS), TimeUnit.MICROSECONDS);
+        var options = CallOptions.DEFAULT.withDeadlineAfter(deadlineMicros, TimeUnit.MICROSECONDS);
         try {
             return Optional.of(ClientCalls.blockingUnaryCall(channel(), method, options, request));
         } catch (StatusRuntimeException e) {

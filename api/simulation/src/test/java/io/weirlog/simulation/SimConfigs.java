@@ -34,8 +34,6 @@ final class SimConfigs {
             "/cache",
             "archive.interval.ms",
             "300",
-            "archive.keep.ms",
-            "300",
             "archive.checkpoint.interval.ms",
             "500");
     private static final Map<Map<String, String>, NodeConfig> LOADED = new ConcurrentHashMap<>();
@@ -51,7 +49,10 @@ final class SimConfigs {
         if (!plan.throttlesMoves()) {
             keys.put("reassignment.bytes.per.second", "unlimited");
         }
-        plan.archive().ifPresent(_ -> keys.putAll(ARCHIVE));
+        plan.archive().ifPresent(archive -> {
+            keys.putAll(ARCHIVE);
+            keys.put("archive.keep.ms", Long.toString(archive.keepMillis()));
+        });
         return LOADED.computeIfAbsent(keys, SimConfigs::load);
     }
 

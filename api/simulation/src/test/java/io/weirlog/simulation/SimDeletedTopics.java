@@ -233,6 +233,9 @@ final class SimDeletedTopics implements Activity {
 
     private void checkRestored(SimLife life, TopicImage topic, PartitionView.Leading leading) {
         var id = new TopicPartition(topic.id(), 0);
+        if (!TopicConfigs.effective(topic.configs()).isArchived()) {
+            return; // A recovery has found its log, without its configs.
+        }
         var oracle = cluster.archive.orElseThrow().oracle;
         var folder = new TopicPartition(topic.archive().id(), 0);
         oracle.look(life, folder, leading.log());

@@ -62,7 +62,8 @@ final class SimFaults implements Activity {
         world.after(cluster.plan.scaled(2_000_000), this::next);
     }
 
-    private void next() {
+    /// Strikes now, and again until the cluster is calm.
+    void next() {
         if (cluster.isCalm() || kinds.isEmpty()) {
             return;
         }

@@ -12,8 +12,8 @@ class SimHost extends SimProcess {
 
     SimHost(ClusterSim cluster, String name) {
         this.cluster = cluster;
-        this.name = name;
-        this.random = cluster.world.random("process " + name);
+        this.name = cluster.name + name;
+        this.random = cluster.world.random("process " + this.name);
     }
 
     static SimHost running() {

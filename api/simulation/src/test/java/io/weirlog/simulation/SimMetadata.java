@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 /// after they are committed, or be committed twice; nobody but the log knows which.
 final class SimMetadata {
     private final SimWorld world;
+    private final String cluster;
     private final Random random;
     private final List<MetadataState> history = new ArrayList<>(List.of(MetadataState.EMPTY));
     private final List<List<MetadataEvent>> events = new ArrayList<>(List.of(List.of()));
@@ -49,11 +50,21 @@ final class SimMetadata {
         record Failed(boolean notApplied) implements Outcome {}
     }
 
-    SimMetadata(SimWorld world, SimSwitches switches, BiConsumer<MetadataState, List<MetadataEvent>> committed) {
+    SimMetadata(
+            SimWorld world,
+            String cluster,
+            SimSwitches switches,
+            BiConsumer<MetadataState, List<MetadataEvent>> committed) {
         this.world = world;
+        this.cluster = cluster;
         this.random = world.random("metadata");
         this.switches = switches;
         this.committed = committed;
+    }
+
+    /// Begins the log with a snapshot.
+    void beginWith(MetadataState state) {
+        history.set(0, state);
     }
 
     MetadataState latest() {
@@ -106,7 +117,7 @@ final class SimMetadata {
     }
 
     RequestId newRequest() {
-        return new RequestId(new UUID(42, ++requests));
+        return new RequestId(new UUID(42L + cluster.hashCode(), ++requests));
     }
 
     void lossy(boolean isLossy) {
@@ -253,7 +264,7 @@ final class SimMetadata {
         var asDecided = decided.equals(applied.events());
         var state =
                 asDecided ? applied.state() : before.followed(applied.state().index(), decided);
-        world.say(() -> "metadata " + applied.state().index() + ": " + command + " -> " + applied.reply()
+        world.say(() -> cluster + "metadata " + applied.state().index() + ": " + command + " -> " + applied.reply()
                 + (decided.isEmpty() ? "" : ", " + decided));
         history.add(state);
         commands.add(command);

@@ -299,6 +299,20 @@ final class SimNode {
         cleanlyStopped = null;
     }
 
+    /// A snapshot of a node's disks.
+    record Copy(FaultyStorage disk, List<UUID> directories, int lives, int boots) {}
+
+    Copy copy() {
+        return new Copy(disk.recoverAs(LossMode.ALL_KEPT, 0), directories, lives, boots + 1);
+    }
+
+    void beginWith(Copy copy) {
+        disk = copy.disk().recoverAs(LossMode.ALL_KEPT, 0);
+        directories = copy.directories();
+        lives = copy.lives();
+        boots = copy.boots();
+    }
+
     void stopCleanly() {
         var ending = life;
         if (ending == null || paused || !ending.isServing()) {

@@ -104,6 +104,7 @@ record SimPlan(
         return switch (ingredient) {
             case Workload.PLAIN_WRITES, Workload.IDEMPOTENT_WRITES -> 70;
             case Operation.TOPIC_RESTORES -> 80;
+            case Operation.CLUSTER_RESTORE -> 60;
             case Operation.BALANCING -> 35;
             case Fault.UNCLEAN_ELECTION, Fault.BATCH_BITS, Fault.FULL_DISK -> 35;
             case Fault.SLOW_DISK, Fault.OLDER_FOLDER, Fault.SHORT_SEGMENT, Fault.DAMAGED_TAIL -> faultPercent + 8;
@@ -118,6 +119,30 @@ record SimPlan(
         };
     }
 
+    /// Returns the plan of a later cluster of this run. It has no workload, and only faults that lose no record.
+    SimPlan later(int brokers, long keepMillis) {
+        var faults = new LinkedHashSet<>(ingredients);
+        faults.removeIf(each -> !Fault.HARMLESS.contains(each) && !Fault.OF_STORE.contains(each));
+        return new SimPlan(
+                faults,
+                brokers,
+                0,
+                brokers,
+                1,
+                Durability.FSYNC,
+                false,
+                faultEveryMicros,
+                0,
+                sessionMillis,
+                lagMillis,
+                syncMicros,
+                appendEveryMicros,
+                1,
+                false,
+                Optional.empty(),
+                archive.map(first -> first.later(keepMillis)));
+    }
+
     boolean has(Ingredient ingredient) {
         return ingredients.contains(ingredient);
     }
@@ -129,6 +154,11 @@ record SimPlan(
     /// Returns those of the faults that this run has.
     List<Fault> among(Set<Fault> faults) {
         return faults.stream().filter(this::has).toList();
+    }
+
+    /// Whether the store may deny that it has an object, or return it damaged.
+    boolean storeLies() {
+        return has(Fault.STORE_GARBLED) || has(Fault.STORE_HIDING);
     }
 
     boolean rollsBack() {

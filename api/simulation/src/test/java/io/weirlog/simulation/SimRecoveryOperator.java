@@ -1,18 +1,25 @@
 package io.weirlog.simulation;
 
 import io.grpc.MethodDescriptor;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.BackupServiceGrpc;
+import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.ChooseLogRequest;
+import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ContinueRecoveryRequest;
+import io.weirlog.v1.DeleteRecordsRequest;
+import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.DescribeRecoveryRequest;
 import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.EndRecoveryRequest;
 import io.weirlog.v1.RecoveryServiceGrpc;
+import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.StopReason;
 import io.weirlog.v1.StoppedPartition;
 import java.util.List;
@@ -45,13 +52,41 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
             if (isImpatient && !cluster.isCalm()) {
                 call(RecoveryServiceGrpc.getContinueRecoveryMethod(), ContinueRecoveryRequest.getDefaultInstance());
             }
-        } else if (status.getOpen() && caller.random().nextInt(4) == 0) {
+        } else if (status.getOpen() && caller.random().nextInt(4) == 0 && resumeArchive()) {
             call(RecoveryServiceGrpc.getEndRecoveryMethod(), EndRecoveryRequest.getDefaultInstance());
         }
         var image = MetadataImage.of(cluster.metadata.latest());
         if (cluster.isCalm() && image.history().hasHadRecovery() && !image.isRecovering()) {
             addLostPartitions(image);
+            cluster.partitionIds().forEach(this::repeatDeletion);
+            if (isFolderTaken()) {
+                resumeArchive();
+            }
         }
+    }
+
+    /// A write of the lost history may reach the store after the recovery.
+    private boolean isFolderTaken() {
+        return cluster.archive.isPresent()
+                && caller
+                        .call(
+                                ClusterServiceGrpc.getDescribeArchiveMethod(),
+                                DescribeArchiveRequest.getDefaultInstance())
+                        .stream()
+                        .flatMap(status -> status.getBrokersList().stream())
+                        .anyMatch(BrokerArchiveStatus::getFolderTaken);
+    }
+
+    /// Takes the heads of the lost history. Nothing names its last uploads, so that waits until the store hides none.
+    private boolean resumeArchive() {
+        if (cluster.archive.isEmpty()) {
+            return true;
+        }
+        var request = ResumeArchiveRequest.newBuilder().setTakeNewerHeads(true).build();
+        return (cluster.isCalm() || !cluster.plan.storeLies())
+                && new SimCaller(cluster, caller.random(), 5_000_000)
+                        .call(BackupServiceGrpc.getResumeArchiveMethod(), request)
+                        .isPresent();
     }
 
     private void choose(StoppedPartition partition) {
@@ -73,6 +108,21 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
         var request = ElectLeadersRequest.newBuilder().setKind(ElectionKind.ELECTION_KIND_UNCLEAN);
         request.addPartitionsBuilder().setTopic(partition.getTopic()).setPartition(partition.getPartition());
         call(AdminServiceGrpc.getElectLeadersMethod(), request.build());
+    }
+
+    /// The lost history may have swept the objects of records that it had deleted.
+    private void repeatDeletion(TopicPartition id) {
+        cluster.tier
+                .map(tier -> tier.truth(id))
+                .filter(truth -> truth.head.isPresent() && truth.start() < truth.lostStart)
+                .ifPresent(truth -> {
+                    var request = DeleteRecordsRequest.newBuilder();
+                    request.addPartitionsBuilder()
+                            .setTopic(ClusterSim.TOPIC_NAME)
+                            .setPartition(id.partition())
+                            .setOffset(Math.min(truth.lostStart, cluster.oracle.committedEnd(id)));
+                    call(AdminServiceGrpc.getDeleteRecordsMethod(), request.build());
+                });
     }
 
     /// A recovery cannot know of partitions without a log.

@@ -28,6 +28,15 @@ final class SimSetUp {
     }
 
     void setUp() {
+        registerBrokers();
+        if (plan.archive().isPresent()) {
+            metadata.setUp(new MetadataCommand.AlterArchive(
+                    metadata.newRequest(), new ArchiveRequest.Claim(SimArchive.PREFIX)));
+        }
+        createTopics();
+    }
+
+    void registerBrokers() {
         for (var node : cluster.nodes()) {
             var register = new MetadataCommand.RegisterBroker(
                     metadata.newRequest(),
@@ -52,11 +61,6 @@ final class SimSetUp {
                 metadata.latest().featureLevel() == level,
                 "the cluster stays at feature level %s",
                 metadata.latest().featureLevel());
-        if (plan.archive().isPresent()) {
-            metadata.setUp(new MetadataCommand.AlterArchive(
-                    metadata.newRequest(), new ArchiveRequest.Claim(SimArchive.PREFIX)));
-        }
-        createTopics();
     }
 
     private int firstLevel() {
@@ -64,7 +68,7 @@ final class SimSetUp {
         var needed = cluster.activities().stream()
                 .mapToInt(Activity::levelNeeded)
                 .max()
-                .orElseThrow();
+                .orElse(highest);
         return plan.has(Operation.RISING_LEVEL) && needed < highest
                 ? cluster.world.random("first level").nextInt(needed, highest)
                 : highest;

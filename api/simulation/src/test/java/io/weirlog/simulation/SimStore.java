@@ -2,6 +2,7 @@ package io.weirlog.simulation;
 
 import static io.weirlog.simulation.ClusterOracle.check;
 
+import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
@@ -14,36 +15,67 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 
-/// The object store of a run. It fails, stalls, returns wrong bytes, and completes calls after they have failed.
+/// The object store of a run. It fails, stalls, returns wrong bytes, hides objects, and completes calls after they
+/// have failed.
 final class SimStore implements ObjectStore {
 
-    static final String MARKER = SimArchive.PREFIX + "/cluster";
-    static final String CHECKPOINTS = SimArchive.PREFIX + "/checkpoints/";
+    private static final String MARKER = SimArchive.PREFIX + "/cluster";
 
     private static final List<FaultyStore.Fault> FAULTS = List.of(FaultyStore.Fault.values());
 
     /// The same objects without faults, for the oracle.
     final FaultyStore sound = new FaultyStore();
 
+    /// Every object that was ever stored.
+    final FaultyStore ever = new FaultyStore();
+
+    final NeededObjects needed = new NeededObjects();
+    final LivingHistories living = new LivingHistories(this);
     private final SimWorld world;
     private final Random random;
-    private final NeededObjects needed;
+
     private final Map<Fault, Long> untilMicros = new EnumMap<>(Fault.class);
     private final Set<String> attempted = new HashSet<>();
     private final Set<String> confirmed = new HashSet<>();
 
-    SimStore(SimWorld world, NeededObjects needed) {
+    private Predicate<String> refused = _ -> false;
+
+    SimStore(SimWorld world) {
         this.world = world;
         this.random = world.random("store");
-        this.needed = needed;
+
         sound.objects().put(MARKER, new byte[1]);
+    }
+
+    /// Returns another store with the objects of this moment.
+    SimStore copy() {
+        var copy = new SimStore(world);
+        copy.sound.objects().putAll(sound.objects());
+        copy.ever.objects().putAll(ever.objects());
+        return copy;
     }
 
     void suffer(Fault trouble, long micros) {
 
         world.say(() -> "store: " + trouble + " for " + micros / 1000 + " ms");
         untilMicros.merge(trouble, world.nowMicros() + micros, Math::max);
+    }
+
+    void refusePuts(Predicate<String> keys) {
+        refused = keys;
+    }
+
+    private boolean hides(String key) {
+        var isHidden = has(Fault.STORE_HIDING)
+                && ArchiveKey.parse(key)
+                        .filter(name -> (name.random() + untilMicros.getOrDefault(Fault.STORE_HIDING, 0L)) % 3 == 0)
+                        .isPresent();
+        if (isHidden) {
+            world.tookEffect(Fault.STORE_HIDING);
+        }
+        return isHidden;
     }
 
     void calm() {
@@ -62,17 +94,22 @@ final class SimStore implements ObjectStore {
         return 100L + random.nextInt(random.nextInt(16) == 0 ? 60_000 : 3_000);
     }
 
-    /// Whether the object exists, and its writer has learned that.
+    /// Whether the object exists, and its writer or a listing has shown that.
     boolean holds(String key) {
         return confirmed.contains(key) && sound.objects().containsKey(key);
     }
 
     @Override
     public void put(String key, Body body) throws IOException {
-        check(attempted.add(key), "A3: %s is written twice", key);
+        check(attempted.add(key) || isMark(key), "A3: %s is written twice", key);
         world.note(key, body.sizeBytes(), 0, 0);
         faulty(() -> {
-            sound.put(key, body);
+            try {
+                sound.put(key, body);
+            } finally {
+                Optional.ofNullable(sound.objects().get(key))
+                        .ifPresent(bytes -> ever.objects().put(key, bytes));
+            }
             return confirmed.add(key);
         });
     }
@@ -81,15 +118,13 @@ final class SimStore implements ObjectStore {
     public long get(String key, long position, long bytesMax, OutputStream sink) throws IOException {
         var object = sound.objects().get(key);
         if (object == null || !has(Fault.STORE_GARBLED) || random.nextBoolean()) {
-            return faulty(() -> sound.get(key, position, bytesMax, sink));
+            return faulty(() -> (hides(key) ? new FaultyStore() : sound).get(key, position, bytesMax, sink));
         }
         world.tookEffect(Fault.STORE_GARBLED);
         var wrong = new FaultyStore();
         var at = (int) (position + random.nextLong(Math.min(bytesMax, object.length - position)));
         if (random.nextBoolean()) {
-            var flipped = object.clone();
-            flipped[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-            wrong.objects().put(key, flipped);
+            wrong.objects().put(key, flipped(object, at, random));
         } else if (random.nextBoolean()) {
             wrong.objects().put(key, Arrays.copyOf(object, at));
         }
@@ -98,16 +133,31 @@ final class SimStore implements ObjectStore {
 
     @Override
     public Page list(String folder, Optional<String> token) throws IOException {
-        return faulty(() -> sound.list(folder, token));
+        var page = faulty(() -> sound.list(folder, token));
+        page.objects().forEach(each -> confirmed.add(each.key()));
+        return new Page(
+                page.objects().stream().filter(each -> !hides(each.key())).toList(), page.folders(), page.next());
     }
 
     @Override
     public void delete(String key) throws IOException {
         needed.deleting(key);
+        living.deleting(key);
         faulty(() -> {
             sound.delete(key);
             return true;
         });
+    }
+
+    static byte[] flipped(byte[] bytes, int at, Random random) {
+        var flipped = bytes.clone();
+        flipped[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        return flipped;
+    }
+
+    /// A repeated claim or restore writes its mark again.
+    private static boolean isMark(String key) {
+        return key.endsWith("/cluster") || key.contains("/restored-by/");
     }
 
     private interface Request<T> {
@@ -128,6 +178,9 @@ final class SimStore implements ObjectStore {
     }
 
     private FaultyStore.Fault faultOf(FaultyStore.Call call, String key) {
+        if (call == FaultyStore.Call.PUT && refused.test(key)) {
+            return FaultyStore.Fault.REFUSED;
+        }
         var fault = has(Fault.STORE_OUTAGE)
                 ? FaultyStore.Fault.UNAVAILABLE
                 : has(Fault.STORE_FLAKY) && random.nextInt(3) == 0
@@ -140,7 +193,10 @@ final class SimStore implements ObjectStore {
             world.count("store: " + call + " with fault " + fault);
             world.say(() -> "store: " + call + " " + key + " with fault " + fault);
             if (fault == FaultyStore.Fault.LATE) {
-                world.after(random.nextInt(2_000_000), sound::completeLate);
+                world.after(random.nextInt(2_000_000), () -> {
+                    sound.completeLate();
+                    sound.objects().forEach(ever.objects()::putIfAbsent);
+                });
             }
         }
         return fault;

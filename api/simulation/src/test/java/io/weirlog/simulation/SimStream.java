@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 final class SimStream<Q, R> {
     private final ClientCall<Q, R> call;
     private boolean open = true;
+    private Status outcome = Status.CANCELLED;
 
     SimStream(Channel channel, MethodDescriptor<Q, R> method, Q first, Consumer<R> responses) {
         call = channel.newCall(method, CallOptions.DEFAULT);
@@ -27,6 +28,7 @@ final class SimStream<Q, R> {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
+                        outcome = status;
                         open = false;
                     }
                 },
@@ -36,6 +38,10 @@ final class SimStream<Q, R> {
         if (method.getType().clientSendsOneMessage()) {
             call.halfClose();
         }
+    }
+
+    Status outcome() {
+        return outcome;
     }
 
     boolean isOpen() {

@@ -98,6 +98,11 @@ final class SimWorld {
         queue.add(new Event(nowMicros + Math.max(0, micros), order.nextInt(), scheduled++, action));
     }
 
+    /// Ends all processes.
+    void dropEvents() {
+        queue.clear();
+    }
+
     /// Runs the next event; false if it is not due before then.
     boolean runNext(long untilMicros) {
         var next = queue.peek();

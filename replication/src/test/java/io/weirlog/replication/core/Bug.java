@@ -184,5 +184,29 @@ public enum Bug {
     /// A7: the local log's start is taken for that of the partition.
     ARCHIVED_OFFSET_OUT_OF_RANGE,
     /// C3: the backup of a compacted log goes on after tombstones that it lacks were dropped.
-    BACKUP_MISSES_TOMBSTONES
+    BACKUP_MISSES_TOMBSTONES,
+    /// A4: a restore and an adoption leave no sign for the old cluster, which sweeps its successor's objects.
+    SUCCESSOR_LEAVES_NO_SIGN,
+    /// A8: an older copy of a cluster takes the folder of its later history for its own.
+    OLDER_COPY_OWNS_FOLDER,
+    /// Nothing rebuilds the manifest of an older copy, which its later history has swept.
+    MANIFEST_NOT_REBUILT,
+    /// No broker looks for objects that the store has lost.
+    ARCHIVE_NOT_VERIFIED,
+    /// A restore reports success although objects are lost.
+    DECAYED_BACKUP_RESTORED,
+    /// A repeated restore brings back a topic that was deleted since.
+    RESTORE_REVIVES_TOPIC,
+    /// A restored group skips work whose results were not archived.
+    RESTORED_GROUP_SKIPS,
+    /// A restore takes the newest checkpoint, whatever time it is given.
+    RESTORE_IGNORES_TIME,
+    /// A topic is deleted before its last records are uploaded.
+    TAIL_DELETED_WITH_TOPIC,
+    /// Expired records stay on the disks while uploads fail.
+    EXPIRY_WAITS_FOR_STORE,
+    /// An archive is switched off although the disks lack its records.
+    SWITCHED_OFF_BEFORE_DOWNLOAD,
+    /// A7: the records that a lost history has archived count as deleted.
+    LOST_HEADS_OUT_OF_RANGE
 }

@@ -1,0 +1,41 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.log.store.ObjectStore;
+import io.weirlog.metadata.MetadataImage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Reads the checkpoints of a backup for the simulator's oracles.
+public record CheckpointPort(ObjectStore store, String backup) {
+    public Optional<Instant> newestTime() {
+        return keys().stream().map(CheckpointKey::time).reduce((_, later) -> later);
+    }
+
+    public Stream<MetadataImage> images() {
+        return keys().stream().map(key -> at(key.time()));
+    }
+
+    public MetadataImage at(Instant time) {
+        var matching = keys().stream().filter(key -> key.time().equals(time)).toList();
+        try {
+            return new BackupFolder(store, backup)
+                    .newest(matching, _ -> {})
+                    .orElseThrow()
+                    .image();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<CheckpointKey> keys() {
+        try {
+            return new BackupFolder(store, backup).checkpoints();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.weirlog.simulation;
+
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.server.restore.CheckpointPort;
+import java.util.Optional;
+import java.util.Random;
+
+/// Loses the cluster at a random moment, restores it into a new one, and plays a [Sequel].
+///
+/// It copies the store, the metadata and the disks at that moment, and continues from the copies when the run has
+/// ended. So the disaster meets all workloads and faults, and their oracles need not know of it.
+final class SimDisaster implements Activity {
+    private final ClusterSim first;
+    private final Random random;
+    private Optional<Aftermath> aftermath = Optional.empty();
+
+    SimDisaster(ClusterSim first) {
+        this.first = first;
+        this.random = first.world.random("disaster");
+    }
+
+    @Override
+    public void start() {
+        var calmMicros = first.plan.calmMicros();
+        first.archive.ifPresent(
+                archive -> first.world.after(random.nextLong(calmMicros / 3, calmMicros), () -> strike(archive.store)));
+    }
+
+    private void strike(SimStore store) {
+        var image = MetadataImage.of(first.metadata.latest());
+        var checkpoints = new CheckpointPort(store.sound, image.archivePrefix().orElseThrow());
+        // A restore may fall back on any checkpoint, and a cluster that returns writes more.
+        if (checkpoints.newestTime().isPresent()
+                && isArchived(image)
+                && checkpoints.images().allMatch(SimDisaster::isArchived)) {
+            first.world.say(() -> "copy of the cluster and the store for the disaster");
+            aftermath = Optional.of(new Aftermath(first, SimSite.Copy.of(first), store.copy(), random));
+        } else if (!first.isCalm()) {
+            first.world.after(200_000, () -> strike(store));
+        }
+    }
+
+    private static boolean isArchived(MetadataImage image) {
+        return image.topic(ClusterSim.TOPIC)
+                .filter(topic -> TopicConfigs.effective(topic.configs()).isArchived())
+                .isPresent();
+    }
+
+    @Override
+    public void afterwards() {
+        aftermath.ifPresent(scene -> {
+            var sequel = first.plan.archive().orElseThrow().sequel();
+            first.world.say(() -> "disaster, and then " + sequel);
+            first.world.dropEvents();
+            scene.store().living.add(scene.lost().history(), scene.lost().state());
+            new SimHost(first, "operator").enter(() -> sequel.story.accept(scene));
+            first.world.count("disaster: " + sequel);
+            first.world.tookEffect(Operation.CLUSTER_RESTORE);
+        });
+    }
+}
