@@ -191,6 +191,15 @@ final class LogDisposal {
 
     private void deleteRemains(PartitionHost host, Path directory) {
         try {
+            directories.uncertain().copiesOf(host.name()).forEach(copy -> deleteUnopened(host, copy));
+            deleteUnopened(host, directory);
+        } finally {
+            turns.leave(host);
+        }
+    }
+
+    private void deleteUnopened(PartitionHost host, Path directory) {
+        try {
             if (!storage.exists(directory)) {
                 return;
             }
@@ -205,8 +214,6 @@ final class LogDisposal {
             }
         } catch (IOException e) {
             LOG.error("the log of {} could not be deleted", host.name(), e);
-        } finally {
-            turns.leave(host);
         }
     }
 

@@ -48,7 +48,7 @@ public final class UncertainLogs {
         copies.computeIfAbsent(name, _ -> new ArrayList<>()).add(copy);
     }
 
-    synchronized List<Path> copiesOf(String name) {
+    public synchronized List<Path> copiesOf(String name) {
         return List.copyOf(copies.getOrDefault(name, List.of()));
     }
 
