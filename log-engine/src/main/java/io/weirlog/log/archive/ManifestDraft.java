@@ -29,6 +29,10 @@ public final class ManifestDraft {
     private final boolean compacted;
     private final long nowMillis;
     private final Collection<TopicId> origins;
+    /// The head's manifest, unless it is lost.
+    private Optional<Manifest> stored = Optional.empty();
+
+    private boolean isFrontPostponed;
 
     /// The unchanged pages and all other entries, each by its end.
     private final NavigableMap<Offset, Manifest.Page> pages = new TreeMap<>();
@@ -82,6 +86,7 @@ public final class ManifestDraft {
                             addEpoch(new Manifest.EpochStart(last, head.end().plus(-1))));
             return;
         }
+        stored = manifest;
         manifest.get().epochs().forEach(this::addEpoch);
         manifest.get().entries().forEach(this::add);
         for (var page : manifest.get().pages()) {
@@ -105,10 +110,16 @@ public final class ManifestDraft {
     private void rebuild(Loss lost, long sizeBytes, boolean isSizeExact) throws IOException {
         var search = new ObjectSearch(store, lost.key(), nowMillis);
         boolean isFirst = lost.offsets().from().equals(start());
-        var chain = ObjectChain.of(store, search.candidates(), lost, isFirst, nowMillis);
+        var candidates = candidates(search, lost);
+        var chain = ObjectChain.of(store, candidates, lost, isFirst, nowMillis);
+        if (chain.sizeBytes() < sizeBytes) {
+            var fuller =
+                    ObjectChain.of(store, AbandonedUploads.withoutCoveringGaps(candidates), lost, isFirst, nowMillis);
+            chain = fuller.sizeBytes() == sizeBytes ? fuller : chain;
+        }
         if (!chain.holes().isEmpty()) {
             search.widen(origins);
-            var wider = ObjectChain.of(store, search.candidates(), lost, isFirst, nowMillis);
+            var wider = ObjectChain.of(store, candidates(search, lost), lost, isFirst, nowMillis);
             chain = wider.sizeBytes() == sizeBytes ? wider : chain;
         } else if (compacted && isSizeExact && chain.sizeBytes() != sizeBytes) {
             chain = ObjectChain.ambiguous(lost, nowMillis);
@@ -123,6 +134,18 @@ public final class ManifestDraft {
         if (entry.object().end().isAfter(start())) {
             entries.put(entry.object().end(), entry);
         }
+    }
+
+    private List<ObjectSearch.Candidate> candidates(ObjectSearch search, Loss lost) throws IOException {
+        return AbandonedUploads.withoutDiverged(store, search.candidates(), lost.offsets(), offset -> {
+            if (stored.isPresent()) {
+                return stored.get().epochAt(offset);
+            }
+            // An earlier manifest of a compacted topic may belong to another backup.
+            return offset.plus(1).equals(head.end())
+                    ? head.lastEpoch()
+                    : search.committedEpochAt(offset).filter(_ -> !compacted);
+        });
     }
 
     private void addEpoch(Manifest.EpochStart epoch) {
@@ -164,6 +187,22 @@ public final class ManifestDraft {
                 .filter(object -> object.end().isAfter(start()))
                 .sorted(Comparator.comparing(ArchivedObject::end))
                 .toList();
+    }
+
+    /// Leaves the lost page with this hole as it is, so that the other offsets can be repaired.
+    ///
+    /// @return false if the manifest itself is lost
+    public boolean postpone(Loss hole) throws IOException {
+        for (var page : stored.map(Manifest::pages).orElse(List.of())) {
+            if (page.key().equals(hole.key())
+                    && rebuilt.removeIf(part -> part.key().equals(page.key()))) {
+                var _ = remove(page.offsets());
+                pages.put(page.end(), page);
+                holes.removeIf(one -> one.key().equals(page.key()));
+                isFrontPostponed |= !page.start().isAfter(start());
+            }
+        }
+        return stored.isPresent();
     }
 
     /// Turns the objects with any of these offsets into gaps, which a cluster can read from feature level 4 on.
@@ -225,6 +264,28 @@ public final class ManifestDraft {
                     entry.uploadedMillis()));
         }
         var manifest = pack(newKey);
+        var contents = describe(
+                put(newKey.apply(ArchiveKey.Kind.MANIFEST), manifest),
+                manifest,
+                head.contents().get());
+        return new ArchiveHead(
+                start(), head.end(), head.lastEpoch(), head.version(), Optional.of(contents), head.backlogEnd());
+    }
+
+    private ArchiveHead.Contents describe(String key, Manifest manifest, ArchiveHead.Contents former)
+            throws IOException {
+        if (isFrontPostponed) {
+            long sizeBytes = former.sizeBytes()
+                    + manifest.sizeBytes()
+                    - stored.orElseThrow().sizeBytes();
+            return new ArchiveHead.Contents(
+                    key,
+                    sizeBytes,
+                    former.writtenMillis(),
+                    former.oldestEnd(),
+                    former.oldestBytes(),
+                    former.oldestMillis());
+        }
         var first = manifest.pages().isEmpty()
                 ? manifest.entries()
                 : manifest.pages().getFirst().entries(source);
@@ -233,16 +294,14 @@ public final class ManifestDraft {
                 .takeWhile(object -> !object.end().isAfter(start()))
                 .toList();
         var oldest = first.get(deleted.size());
-        var contents = new ArchiveHead.Contents(
-                put(newKey.apply(ArchiveKey.Kind.MANIFEST), manifest),
+        return new ArchiveHead.Contents(
+                key,
                 manifest.sizeBytes()
                         - deleted.stream().mapToLong(ArchivedObject::sizeBytes).sum(),
-                head.contents().get().writtenMillis(),
+                former.writtenMillis(),
                 oldest.object().end(),
                 oldest.object().sizeBytes(),
                 oldest.timeMillis(nowMillis));
-        return new ArchiveHead(
-                start(), head.end(), head.lastEpoch(), head.version(), Optional.of(contents), head.backlogEnd());
     }
 
     /// The store may have hidden an object during the rebuild. Without its epochs, readers would be told of a

@@ -1,5 +1,7 @@
 package io.weirlog.log.archive;
 
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Collects the objects that a lost manifest or page may have listed. Other manifests and pages describe most of them,
 /// and the footers the rest. It holds a few hundred bytes for each object in the folder.
@@ -29,6 +32,10 @@ final class ObjectSearch {
     private final Set<String> committed = new HashSet<>();
     private final Set<String> readKeys = new HashSet<>();
     private final Map<String, Candidate> found = new TreeMap<>();
+    /// The latest readable manifest that is not after the lost one, and the end of what was committed before it.
+    private Manifest predecessor = Manifest.EMPTY;
+
+    private Offset committedEnd = Offset.ZERO;
 
     /// @param isOwn whether it lies in the lost manifest's folder. The versions of different folders are unrelated
     /// @param wasCommitted whether a later upload has built on it
@@ -97,6 +104,11 @@ final class ObjectSearch {
         });
     }
 
+    /// Returns the epoch of an offset if an earlier manifest proves it.
+    Optional<LeaderEpoch> committedEpochAt(Offset offset) {
+        return predecessor.epochAt(offset).filter(_ -> offset.isBefore(committedEnd));
+    }
+
     private void search(String searched, long latest) throws IOException {
         var listed = new ArrayList<ObjectStore.Entry>();
         store.forEachPage(searched, page -> listed.addAll(page.objects()));
@@ -135,6 +147,12 @@ final class ObjectSearch {
         }
         var manifest = Loss.attempt(() -> source.read(key)).orElse(Manifest.EMPTY);
         long version = version(key);
+        if (key.startsWith(folder)
+                && version <= versionMax
+                && !manifest.epochs().isEmpty()) {
+            predecessor = manifest;
+            committedEnd = inheritedEnd(manifest, version);
+        }
         for (var entry : manifest.entries()) {
             var object = entry.object();
             if (!object.isGap()) {
@@ -149,6 +167,20 @@ final class ObjectSearch {
         for (var page : manifest.pages()) {
             read(page.key());
         }
+    }
+
+    /// Returns the end of the pages and objects that a manifest has from the committed head before it.
+    private static Offset inheritedEnd(Manifest manifest, long version) {
+        return Stream.concat(
+                        manifest.pages().stream()
+                                .filter(page -> version(page.key()) < version)
+                                .map(Manifest.Page::end),
+                        manifest.entries().stream()
+                                .map(Manifest.Entry::object)
+                                .filter(object -> version(object.key()) < version)
+                                .map(ArchivedObject::end))
+                .max(Comparator.naturalOrder())
+                .orElse(Offset.ZERO);
     }
 
     private static List<ObjectStore.Entry> ofKind(List<ObjectStore.Entry> listed, ArchiveKey.Kind kind) {

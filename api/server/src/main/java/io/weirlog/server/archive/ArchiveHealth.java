@@ -9,6 +9,7 @@ import java.util.Optional;
 ///
 /// @param losses the records that cannot be read from the store, and that this broker has failed to repair
 /// @param failure why the last verification did not finish
+/// @param retentionFailure why the store has not confirmed the records that this replica wants to delete
 /// @param ageMillis since the last verification, or since this broker began to lead; 0 on a follower
 /// @param givenUpRecords the offsets in gaps
 /// @param settled false while a doubt or a repair is open
@@ -17,6 +18,7 @@ public record ArchiveHealth(
         boolean leads,
         List<Loss> losses,
         Optional<String> failure,
+        Optional<String> retentionFailure,
         long ageMillis,
         long givenUpRecords,
         boolean settled) {

@@ -62,6 +62,7 @@ public final class ArchiveVerifier {
     private final LogRateLimiter warnings = new LogRateLimiter(10, Duration.ofMinutes(1));
     private final Map<TopicPartition, Offset> failedReads = new ConcurrentHashMap<>();
     private final SequencedSet<TopicPartition> waiting = new LinkedHashSet<>();
+    private final SequencedSet<TopicPartition> urgent = new LinkedHashSet<>();
     private final SequencedSet<UUID> requests = new LinkedHashSet<>();
     private Map<TopicPartition, Watched> watched = Map.of();
     private long watchedIndex;
@@ -129,14 +130,15 @@ public final class ArchiveVerifier {
                 one.machine().storeReturned();
             }
             if (one.machine().isDue(nowMillis(), watchedIndex)) {
-                waiting.add(id);
+                (one.machine().isUrgent() ? urgent : waiting).add(id);
             }
         });
         ownedFolder = owns;
         startRounds();
         guard.tick();
         health = watched.values().stream()
-                .map(one -> one.machine().health(one.replica().id(), nowMillis()))
+                .map(one -> one.machine()
+                        .health(one.replica().id(), guard.failure(one.replica().id()), nowMillis()))
                 .toList();
     }
 
@@ -160,8 +162,8 @@ public final class ArchiveVerifier {
     }
 
     private void startRounds() {
-        while (rounds < ROUNDS_MAX && !waiting.isEmpty()) {
-            var one = watched.get(waiting.removeFirst());
+        while (rounds < ROUNDS_MAX && !(urgent.isEmpty() && waiting.isEmpty())) {
+            var one = watched.get((urgent.isEmpty() ? waiting : urgent).removeFirst());
             if (one == null || !one.machine().isDue(nowMillis(), watchedIndex)) {
                 continue;
             }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -46,6 +47,7 @@ final class LocalCopyGuard implements ArchiveGuard {
 
     private final SequencedMap<TopicPartition, Integer> waitingWithFailures = new LinkedHashMap<>();
     private final Map<TopicPartition, Delay> delayed = new LinkedHashMap<>();
+    private final Map<TopicPartition, String> storeFailures = new HashMap<>();
     private int checks;
 
     LocalCopyGuard(
@@ -86,7 +88,13 @@ final class LocalCopyGuard implements ArchiveGuard {
         }
     }
 
+    /// Returns why the partition's last check did not finish. For the owner.
+    Optional<String> failure(TopicPartition id) {
+        return Optional.ofNullable(storeFailures.get(id));
+    }
+
     void tick() {
+        storeFailures.keySet().retainAll(questions.keySet());
         confirmations
                 .entrySet()
                 .removeIf(one -> !isValid(one.getValue())
@@ -130,9 +138,11 @@ final class LocalCopyGuard implements ArchiveGuard {
         };
         try {
             new ArchiveCheck(ports.store(), ArchiveCheck.Depth.FOOTERS, listener).run(head, offsets);
+            owner.execute(() -> storeFailures.remove(id));
             return sound.get();
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} keeps its archived records, because the store fails", id, e);
+            owner.execute(() -> storeFailures.put(id, String.valueOf(e.getMessage())));
             return false;
         }
     }

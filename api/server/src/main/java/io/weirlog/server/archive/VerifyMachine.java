@@ -129,6 +129,11 @@ final class VerifyMachine {
                 && (doubted || nowMillis >= (leads && retryMillis == Long.MAX_VALUE ? regularMillis : retryMillis));
     }
 
+    /// Whether a reader, an upload or an operator may be waiting for the next round.
+    boolean isUrgent() {
+        return !settled || pausesUploads;
+    }
+
     Task start() {
         boolean repairs = !found.isEmpty() && (leads || fruitlessRounds >= FOLLOWER_WAIT_ROUNDS);
         busy = true;
@@ -237,12 +242,13 @@ final class VerifyMachine {
         return renewalVersion;
     }
 
-    ArchiveHealth health(TopicPartition partition, long nowMillis) {
+    ArchiveHealth health(TopicPartition partition, Optional<String> retentionFailure, long nowMillis) {
         return new ArchiveHealth(
                 partition,
                 leads,
                 unrepaired,
                 failure,
+                retentionFailure,
                 leads ? nowMillis - ageStartMillis : 0,
                 leads ? givenUpRecords : 0,
                 settled);

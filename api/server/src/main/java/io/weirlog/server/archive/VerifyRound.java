@@ -10,6 +10,7 @@ import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.log.archive.Loss;
 import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ManifestDraft;
+import io.weirlog.log.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,6 +112,11 @@ final class VerifyRound {
         }
         var draft = ManifestDraft.open(
                 ports.store(), task.head(), false, ports.clock().wallMillis(), replica.origins());
+        for (var hole : draft.holes()) {
+            if (!isMendable(hole) && draft.postpone(hole)) {
+                leave(hole);
+            }
+        }
         var holes =
                 Stream.concat(draft.holes().stream(), draft.unread().stream()).toList();
         if (!holes.stream().allMatch(this::isMendable)) {
@@ -125,12 +131,20 @@ final class VerifyRound {
                                 .filter(loss -> draft.rebuilt().stream()
                                         .noneMatch(part -> part.offsets().overlaps(loss.offsets()))))
                 .toList();
+        boolean changed = !draft.rebuilt().isEmpty();
         for (var loss : losses) {
-            mend(draft, loss);
+            try {
+                mend(draft, loss);
+                changed = true;
+            } catch (IOException e) {
+                // A damaged local copy concerns only its own object. A hole must not be written as a gap.
+                if (e instanceof StoreException || Loss.isCause(e) || !mendable.contains(loss) || isOvertaken()) {
+                    throw e;
+                }
+                unrepaired.add(new Loss(loss.key(), loss.offsets(), loss.problem() + ", and " + e.getMessage()));
+            }
         }
-        return losses.isEmpty() && draft.rebuilt().isEmpty()
-                ? Optional.empty()
-                : Optional.of(draft.write(this::newKey));
+        return changed ? Optional.of(draft.write(this::newKey)) : Optional.empty();
     }
 
     private static boolean isOfRecords(Loss loss) {
@@ -170,7 +184,6 @@ final class VerifyRound {
         var epochs = new ArrayList<Manifest.EpochStart>();
         gap.ifPresent(offsets -> entries.add(
                 new Manifest.Entry(ArchivedObject.gap(offsets), ports.clock().wallMillis())));
-        gap.ifPresent(givenUp::add);
         var end = loss.offsets().to();
         for (var at = gap.map(OffsetRange::to).orElse(loss.offsets().from());
                 !at.equals(end);
@@ -185,6 +198,7 @@ final class VerifyRound {
             epochs.addAll(upload.epochs());
         }
         draft.replace(entries, epochs);
+        gap.ifPresent(givenUp::add);
     }
 
     /// Whether another head has been committed since the round began.

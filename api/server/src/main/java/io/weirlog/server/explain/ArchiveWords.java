@@ -73,10 +73,10 @@ final class ArchiveWords {
     private static FindingText unverified(ArchiveFinding.Unverified finding) {
         return new FindingText(
                 FindingKind.FINDING_KIND_ARCHIVE_UNVERIFIED,
-                "The archive of topic " + finding.topic() + " has not been verified or repaired for "
-                        + Words.time(finding.age()) + ".",
+                "The archive of topic " + finding.topic() + " cannot be verified or repaired; its last comparison is "
+                        + Words.time(finding.age()) + " old.",
                 "The last attempt did not finish in " + finding.problem() + ".",
-                "Run `weirlog archive check` with the leader's configuration.",
+                "Run `weirlog archive check` with the configurations of its replicas.",
                 List.of(Commands.weirlog("archive repair", finding.topic())),
                 Map.of("topic", finding.topic()));
     }

@@ -42,13 +42,14 @@ record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> pa
     }
 
     private boolean isOverdue(ArchiveHealth health) {
-        return health.ageMillis() > 2 * config.verifyInterval().toMillis() + GRACE_MILLIS;
+        return health.retentionFailure().isPresent()
+                || health.ageMillis() > 2 * config.verifyInterval().toMillis() + GRACE_MILLIS;
     }
 
-    /// Returns one status for each partition that this broker leads or has found losses in.
+    /// Returns one status for each partition that this broker leads or has found problems in.
     Stream<TopicArchiveStatus> statuses(MetadataImage image) {
         return partitions.get().stream()
-                .filter(one -> one.leads() || !one.losses().isEmpty())
+                .filter(one -> one.leads() || !one.losses().isEmpty() || isOverdue(one))
                 .flatMap(
                         one -> image.topic(one.partition().topicId()).map(topic -> status(topic.name(), one)).stream());
     }
@@ -62,7 +63,10 @@ record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> pa
         if (isOverdue(health)
                 || (health.failure().isPresent() && !health.losses().isEmpty())) {
             status.setVerificationProblem("partition " + health.partition().partition() + ": "
-                    + health.failure().orElse("the store is too slow"));
+                    + health.retentionFailure()
+                            .map(cause -> "local retention waits for the store: " + cause)
+                            .or(health::failure)
+                            .orElse("the store is too slow"));
         }
         return status.build();
     }

@@ -21,10 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ArchiveVerifierTest {
-    private static final String[] RECORDS = {"a=1", "b=2", "c=3", "d=4"};
+    static final String[] RECORDS = {"a=1", "b=2", "c=3", "d=4"};
 
     /// The archive has a manifest, one page and four objects.
-    private static UploadScene archived(String... configs) throws IOException {
+    static UploadScene archived(String... configs) throws IOException {
         var scene = UploadScene.of(configs);
         scene.verifies = true;
         scene.archive(RECORDS);
@@ -33,15 +33,15 @@ class ArchiveVerifierTest {
         return scene;
     }
 
-    private static TopicPartition id(UploadScene scene) {
+    static TopicPartition id(UploadScene scene) {
         return new TopicPartition(scene.topic().id(), 0);
     }
 
-    private static String keyAt(UploadScene scene, int index) throws IOException {
+    static String keyAt(UploadScene scene, int index) throws IOException {
         return scene.objects(scene.head()).get(index).key();
     }
 
-    private static ArchiveHealth settle(UploadScene scene) {
+    static ArchiveHealth settle(UploadScene scene) {
         for (int i = 0; i < 8; i++) {
             scene.pass(UploadScene.INTERVAL);
         }
@@ -50,12 +50,12 @@ class ArchiveVerifierTest {
         return health;
     }
 
-    private static List<OffsetRange> lostAfterAnInterval(UploadScene scene) {
+    static List<OffsetRange> lostAfterAnInterval(UploadScene scene) {
         scene.pass(UploadScene.VERIFY_INTERVAL);
         return settle(scene).losses().stream().map(Loss::offsets).toList();
     }
 
-    private static ArchiveHealth request(UploadScene scene, List<Offset> suspects, Optional<OffsetRange> givenUp) {
+    static ArchiveHealth request(UploadScene scene, List<Offset> suspects, Optional<OffsetRange> givenUp) {
         var _ = scene.verifier.request(
                 new ArchiveVerifier.Request(scene.request().value(), _ -> true, suspects, givenUp));
         return settle(scene);
