@@ -35,6 +35,7 @@ import java.util.OptionalLong;
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
 ///     retention nor compaction takes anything away
 /// @param held whether a recovery of the cluster suspends retention and compaction
+/// @param paused whether the leader refuses appends while a recovery takes newer heads
 /// @param localRetention present if the topic is tiered. It then replaces the other retention, which applies to the
 ///     archive
 public record LogConfig(
@@ -62,6 +63,7 @@ public record LogConfig(
         TimestampType timestampType,
         boolean importing,
         boolean held,
+        boolean paused,
         Optional<LocalRetention> localRetention) {
     private static final LogConfig DEFAULTS = new Builder().build();
 
@@ -131,6 +133,7 @@ public record LogConfig(
         private TimestampType timestampType = TimestampType.CREATE_TIME;
         private boolean importing;
         private boolean held;
+        private boolean paused;
         private Optional<LocalRetention> localRetention = Optional.empty();
 
         private Builder() {}
@@ -250,6 +253,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder paused(boolean value) {
+            paused = value;
+            return this;
+        }
+
         public Builder held(boolean value) {
             held = value;
             return this;
@@ -286,6 +294,7 @@ public record LogConfig(
                     timestampType,
                     importing,
                     held,
+                    paused,
                     localRetention);
         }
     }

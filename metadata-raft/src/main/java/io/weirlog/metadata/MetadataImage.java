@@ -72,6 +72,11 @@ public final class MetadataImage {
         return history().recovery().open();
     }
 
+    /// Whether tiered topics refuse appends until `archive resume` or its recovery ends.
+    public boolean pausesWrites() {
+        return history().recovery().pausesWrites();
+    }
+
     /// Whether an open recovery may still find partitions of the topic that this image lacks.
     public boolean mayAdopt(TopicId id) {
         return isRecovering() && !state.topics().deleted().contains(id);

@@ -5,24 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.internal.v1.ControllerServiceGrpc;
-import io.weirlog.internal.v1.ProposeRequest;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.HistoryRequest;
-import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.inspect.MetadataFiles;
 import io.weirlog.metadata.inspect.SoleVoter;
+import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.TestCluster;
-import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CreateTopicRequest;
@@ -34,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -250,21 +242,6 @@ class OlderMetadataTest {
     }
 
     private void propose(HistoryRequest request) {
-        var command = new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), request);
-        var channel = NettyChannelBuilder.forAddress(
-                        "127.0.0.1", cluster.config(1).network().internalPort())
-                .usePlaintext()
-                .build();
-        try {
-            var caller = new NodeIdentity(cluster.node(1).node.clusterId(), new BrokerId(2)).callerTo(new BrokerId(1));
-            var answer = ControllerServiceGrpc.newBlockingStub(channel)
-                    .propose(ProposeRequest.newBuilder()
-                            .setCaller(caller)
-                            .setCommand(ByteString.copyFrom(CommandCodec.encode(command)))
-                            .build());
-            assertTrue(answer.getReply().hasDone(), answer::toString);
-        } finally {
-            channel.shutdownNow();
-        }
+        HistoryProposal.send(cluster.node(1), cluster.config(1).network().internalPort(), request);
     }
 }

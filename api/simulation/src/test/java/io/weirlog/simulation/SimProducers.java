@@ -349,6 +349,7 @@ final class SimProducers {
                 case AppendRefusal.NotLeader _,
                         AppendRefusal.NotEnoughReplicas _,
                         AppendRefusal.Overloaded _,
+                        AppendRefusal.Paused _,
                         AppendRefusal.TimedOut _,
                         AppendRefusal.StorageFailed _,
                         AppendRefusal.ShuttingDown _ -> Outcome.REFUSED;

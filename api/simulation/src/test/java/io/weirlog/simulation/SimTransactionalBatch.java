@@ -128,6 +128,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
             case AppendRefusal.NotLeader _,
                     AppendRefusal.NotEnoughReplicas _,
                     AppendRefusal.Overloaded _,
+                    AppendRefusal.Paused _,
                     AppendRefusal.TimedOut _,
                     AppendRefusal.StorageFailed _,
                     AppendRefusal.ShuttingDown _,

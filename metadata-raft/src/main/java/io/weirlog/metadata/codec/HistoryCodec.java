@@ -35,6 +35,7 @@ public final class HistoryCodec {
                 .setAtMillis(cause.atMillis())
                 .setFormerIndex(cause.formerIndex())
                 .setSeenIndex(cause.seenIndex())
+                .setTakesHeads(cause.takesHeads())
                 .addAllAwaited(Fields.numbers(recovery.awaited()))
                 .addAllExcused(Fields.numbers(recovery.excused()))
                 .setAdoptedLogs(recovery.adopted().logs());
@@ -53,7 +54,11 @@ public final class HistoryCodec {
         var recovery = new Recovery(
                 stored.getOpen(),
                 new Recovery.Cause(
-                        stored.getForced(), stored.getAtMillis(), stored.getFormerIndex(), stored.getSeenIndex()),
+                        stored.getForced(),
+                        stored.getAtMillis(),
+                        stored.getFormerIndex(),
+                        stored.getSeenIndex(),
+                        stored.getTakesHeads()),
                 Fields.brokers(stored.getAwaitedList()),
                 Fields.brokers(stored.getExcusedList()),
                 new Recovery.Adopted(topics.toList(), partitions, stored.getAdoptedLogs()));

@@ -21,7 +21,17 @@ public sealed interface HistoryRequest {
     ///
     /// @param seen the position that a node has presented; empty for `force-single`
     /// @param nowMillis the proposer's time, from which the new ids and epochs are derived
-    record Open(Optional<HistoryPosition> seen, long nowMillis) implements HistoryRequest {}
+    record Open(Optional<HistoryPosition> seen, long nowMillis) implements HistoryRequest {
+        /// Also pauses the writes to tiered topics. No history contains the position, because era ids are random.
+        public static Open forNewerHeads(long seenIndex, long nowMillis) {
+            return new Open(Optional.of(new HistoryPosition(0, 0, seenIndex)), nowMillis);
+        }
+
+        public boolean isForNewerHeads() {
+            return seen.filter(position -> position.origin() == 0 && position.era() == 0)
+                    .isPresent();
+        }
+    }
 
     /// Lists some of the logs on a broker's disks.
     ///

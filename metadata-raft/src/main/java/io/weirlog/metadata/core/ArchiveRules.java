@@ -77,14 +77,19 @@ final class ArchiveRules {
                 || archives.sweptPrefixes().contains(to)) {
             return invalid("the cluster's folder has changed meanwhile, or the new one is in use");
         }
-        return HistoryRules.done(state, List.of(new MetadataEvent.ArchivePrefixesChanged(to, List.of())));
+        var events = new ArrayList<MetadataEvent>(List.of(new MetadataEvent.ArchivePrefixesChanged(to, List.of())));
+        var recovery = state.history().recovery();
+        if (recovery.pausesWrites()) {
+            events.add(new MetadataEvent.HistoryChanged(state.history().with(recovery.withHeadsTaken())));
+        }
+        return HistoryRules.done(state, events);
     }
 
     /// Each partition begins a new leader epoch, at whose start the leader makes its log continue the head (A5). The
     /// open recovery keeps what it discards (M6).
     private static Decision takeHeads(MetadataState state, List<ArchiveRequest.HeadChange> changes) {
-        if (!state.history().recovery().open() || changes.size() > MetadataLimits.HEADS_PER_COMMAND_MAX) {
-            return invalid("only a recovery can take the heads of another history, and at most "
+        if (!state.history().recovery().pausesWrites() || changes.size() > MetadataLimits.HEADS_PER_COMMAND_MAX) {
+            return invalid("only a recovery that pauses writes can take the heads of another history, and at most "
                     + MetadataLimits.HEADS_PER_COMMAND_MAX + " at a time");
         }
         var events = new ArrayList<MetadataEvent>();
@@ -102,7 +107,13 @@ final class ArchiveRules {
             }
             int epoch = Math.max(
                     partition.get().leaderEpoch().value(), change.leaderEpoch().value());
-            events.add(new MetadataEvent.ArchiveHeadChanged(id, change.head().withVersion(state.index())));
+            // A deletion since the search has kept the head's version.
+            var head = topic.orElseThrow()
+                    .archiveHead(id.partition())
+                    .filter(own -> own.contents().isPresent())
+                    .map(own -> change.head().from(own.start()))
+                    .orElse(change.head());
+            events.add(new MetadataEvent.ArchiveHeadChanged(id, head.withVersion(state.index())));
             events.add(new ReviewChange(state, topic.orElseThrow(), partition.get())
                     .jumped(new LeaderEpoch(epoch).next(), 0, false));
         }

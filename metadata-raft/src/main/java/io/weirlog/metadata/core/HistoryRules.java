@@ -74,11 +74,13 @@ final class HistoryRules {
         boolean forced = request.seen().isEmpty();
         long seenIndex = request.seen().map(HistoryPosition::index).orElse(0L);
         var last = history.recovery();
+        boolean takesHeads = request.isForNewerHeads() || last.pausesWrites();
         if (last.open() && !forced && seenIndex < state.index()) {
             var was = last.cause();
             var cause = new Recovery.Cause(
-                    was.forced(), was.atMillis(), was.formerIndex(), Math.max(was.seenIndex(), seenIndex));
-            return changed(state, new Recovery(true, cause, last.awaited(), last.excused(), last.adopted()));
+                    was.forced(), was.atMillis(), was.formerIndex(), Math.max(was.seenIndex(), seenIndex), takesHeads);
+            var next = new Recovery(true, cause, last.awaited(), last.excused(), last.adopted());
+            return takesHeads == last.pausesWrites() ? changed(state, next) : pauseWrites(state, next);
         }
         var excused = BrokerLists.those(last.excused(), broker -> !forced && !state.isLive(broker));
         return jump(
@@ -86,10 +88,24 @@ final class HistoryRules {
                 era,
                 new Recovery(
                         true,
-                        new Recovery.Cause(forced, request.nowMillis(), era.afterIndex(), seenIndex),
+                        new Recovery.Cause(forced, request.nowMillis(), era.afterIndex(), seenIndex, takesHeads),
                         BrokerLists.those(state.brokers().keySet(), broker -> !excused.contains(broker)),
                         excused,
                         last.open() ? last.adopted() : Recovery.Adopted.NONE));
+    }
+
+    /// A leader that answers in the new epoch has learned of the pause.
+    private static Decision pauseWrites(MetadataState state, Recovery recovery) {
+        var events = new ArrayList<MetadataEvent>();
+        events.add(new MetadataEvent.HistoryChanged(state.history().with(recovery)));
+        for (var topic : state.topics().byNames()) {
+            if (TopicConfigs.effective(topic.configs()).isTiered()) {
+                topic.partitions()
+                        .forEach(partition -> events.add(new ReviewChange(state, topic, partition)
+                                .jumped(partition.leaderEpoch().next(), 0, false)));
+            }
+        }
+        return done(state, events);
     }
 
     /// Broker epochs and the versions of archive heads are indexes, and coordinators and clients wait for indexes. So

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// @param excused the absent brokers that an operator does not want to wait for, in order
 public record Recovery(boolean open, Cause cause, List<BrokerId> awaited, List<BrokerId> excused, Adopted adopted) {
     public static final Recovery NONE =
-            new Recovery(false, new Cause(false, 0, 0, 0), List.of(), List.of(), Adopted.NONE);
+            new Recovery(false, new Cause(false, 0, 0, 0, false), List.of(), List.of(), Adopted.NONE);
 
     /// A recovery raises each leader epoch by at least this much.
     public static final int EPOCH_MARGIN = 10_000;
@@ -21,7 +21,8 @@ public record Recovery(boolean open, Cause cause, List<BrokerId> awaited, List<B
     /// @param atMillis since 1970
     /// @param formerIndex that the metadata had before
     /// @param seenIndex the highest index that a node has presented from another history; 0 if none has
-    public record Cause(boolean forced, long atMillis, long formerIndex, long seenIndex) {}
+    /// @param takesHeads whether `archive resume --newer-heads` is unfinished
+    public record Cause(boolean forced, long atMillis, long formerIndex, long seenIndex, boolean takesHeads) {}
 
     /// The logs that brokers had and the metadata did not list. Each list holds the first thousand entries.
     ///
@@ -50,6 +51,16 @@ public record Recovery(boolean open, Cause cause, List<BrokerId> awaited, List<B
     public Recovery {
         awaited = BrokerLists.sorted(awaited);
         excused = BrokerLists.sorted(excused);
+    }
+
+    /// Whether tiered topics refuse appends, because a newer head may replace the logs that were compared with it.
+    public boolean pausesWrites() {
+        return open && cause.takesHeads();
+    }
+
+    public Recovery withHeadsTaken() {
+        var taken = new Cause(cause.forced(), cause.atMillis(), cause.formerIndex(), cause.seenIndex(), false);
+        return new Recovery(open, taken, awaited, excused, adopted);
     }
 
     public boolean wantsReportOf(BrokerId broker) {

@@ -44,6 +44,9 @@ public sealed interface AppendRefusal {
     /// A bound of the broker is reached: `limit` names it.
     record Overloaded(String limit) implements AppendRefusal {}
 
+    /// A recovery is taking the newer heads of the archive. The writer may try again.
+    record Paused() implements AppendRefusal {}
+
     /// The deadline passed while it waited for its turn.
     record TimedOut() implements AppendRefusal {}
 

@@ -133,6 +133,9 @@ final class LeaderAppends {
         if (command.obstacle().isPresent()) {
             return command.obstacle();
         }
+        if (log.config().paused()) {
+            return Optional.of(new AppendRefusal.Paused());
+        }
         if (full) {
             return Optional.of(new AppendRefusal.Overloaded("appends waiting for an acknowledgement"));
         }

@@ -150,7 +150,8 @@ public final class KafkaErrors {
             // Clients of all versions try again after this.
             case AppendRefusal.NotEnoughReplicas _, AppendRefusal.TransactionUnconfirmed _ ->
                 Errors.NOT_ENOUGH_REPLICAS;
-            case AppendRefusal.Overloaded _, AppendRefusal.TimedOut _ -> Errors.REQUEST_TIMED_OUT;
+            case AppendRefusal.Overloaded _, AppendRefusal.Paused _, AppendRefusal.TimedOut _ ->
+                Errors.REQUEST_TIMED_OUT;
             case AppendRefusal.StorageFailed _ -> Errors.KAFKA_STORAGE_ERROR;
         };
     }

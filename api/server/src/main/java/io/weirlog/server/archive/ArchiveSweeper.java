@@ -185,6 +185,15 @@ public final class ArchiveSweeper {
         /// @param swept the folders whose clusters need no more than the roots name
         void cluster(String prefix, boolean isOwn, List<String> swept) throws IOException {
             var source = Manifest.Source.of(store);
+            var marks = new UseMarks(store, prefix).probe(swept);
+            marks.keySet()
+                    .forEach(user -> LOG.warn(
+                            "the objects in {} that {} has restored stay despite retention: if that cluster is gone, run `weirlog archive release {} {}`",
+                            prefix,
+                            user,
+                            prefix,
+                            user));
+            long marked = marks.values().stream().reduce(0L, Math::max);
             forEachFolder(
                     ArchiveKey.topicsFolder(prefix),
                     (topicFolder, archiveId) -> forEachFolder(topicFolder, (folder, number) -> {
@@ -192,7 +201,10 @@ public final class ArchiveSweeper {
                             partition(
                                     folder,
                                     isOwn,
-                                    new Protection(prefix, swept, isOwn ? recovered.firstSweptVersion(archiveId) : 0),
+                                    new Protection(
+                                            prefix,
+                                            swept,
+                                            Math.max(marked, isOwn ? recovered.firstSweptVersion(archiveId) : 0)),
                                     Stream.concat(
                                                     roots.stream()
                                                             .map(heads -> heads.inUse(

@@ -75,8 +75,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
 
     @Override
     public synchronized void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        if (image.isRecovering() != assigned.isRecovering()) {
-            onSnapshot(image); // The retention of every log changes.
+        if (image.isRecovering() != assigned.isRecovering() || image.pausesWrites() != assigned.pausesWrites()) {
+            onSnapshot(image); // The config of every log changes.
             return;
         }
         remember(image, events.stream().anyMatch(BrokerMetadataPublisher::isUrgent));
@@ -230,7 +230,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                         topicSettings.uncleanElection(),
                         partition.cleanSince()),
                 image.isRecovering() || partition.review().isPending()
-                        ? settings.held(topic)
+                        ? settings.held(topic, image.pausesWrites())
                         : topicSettings.logConfig(),
                 // The archive of a compacted topic is only a backup.
                 topicSettings.logConfig().localRetention().isPresent()

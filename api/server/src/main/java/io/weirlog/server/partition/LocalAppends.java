@@ -126,6 +126,7 @@ public final class LocalAppends {
                     AppendRefusal.TransactionUnconfirmed _,
                     AppendRefusal.NotEnoughReplicas _,
                     AppendRefusal.Overloaded _,
+                    AppendRefusal.Paused _,
                     AppendRefusal.TimedOut _,
                     AppendRefusal.StorageFailed _,
                     AppendRefusal.ShuttingDown _ -> false;

@@ -54,8 +54,12 @@ public final class TopicSettings {
     }
 
     /// The topic's log config while a recovery suspends retention and compaction.
-    LogConfig held(TopicImage topic) {
-        return logConfig(TopicConfigs.effective(topic.configs())).held(true).build();
+    LogConfig held(TopicImage topic, boolean pausesWrites) {
+        var configs = TopicConfigs.effective(topic.configs());
+        return logConfig(configs)
+                .held(true)
+                .paused(pausesWrites && configs.isTiered())
+                .build();
     }
 
     private LogConfig.Builder logConfig(EffectiveConfigs configs) {

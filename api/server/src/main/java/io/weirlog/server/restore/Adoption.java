@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,7 +51,7 @@ final class Adoption {
         var keys = backup.checkpoints();
         var own = context.own().name();
         boolean isRepeated = image.state().archives().adopted().contains(backup.name())
-                && backup.successor().equals(Optional.of(own))
+                && successors().equals(List.of(own))
                 && !ClusterMarker.exists(context.store(), backup.name());
         var users = backup.users().stream()
                 .filter(user -> !image.state().archives().sweptPrefixes().contains(user))
@@ -117,14 +116,22 @@ final class Adoption {
         return ReleaseBackupResponse.newBuilder().setBackup(backup.name()).build();
     }
 
+    /// Two adoptions at once can both leave a note.
+    private List<String> successors() throws IOException {
+        return OwnerNotes.read(context.store(), backup.name()).successors().stream()
+                .map(OwnerNotes.Successor::name)
+                .distinct()
+                .toList();
+    }
+
     private static MetadataCommand adoptionOf(String name) {
         return new MetadataCommand.AlterArchive(ClusterCalls.requestId(), new ArchiveRequest.Adopt(name));
     }
 
     private void examine(MetadataImage image, List<CheckpointKey> keys) throws IOException {
-        backup.successor()
+        successors().stream()
                 .filter(name -> !image.state().archives().sweptPrefixes().contains(name))
-                .ifPresent(name -> objections.add("the cluster " + name + " has adopted it"));
+                .forEach(name -> objections.add("the cluster " + name + " has adopted it"));
         var newest = backup.newest(keys, _ -> {});
         if (newest.isEmpty()) {
             objections.add("no checkpoint shows its topics");

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -67,7 +68,7 @@ public final class FolderOwnership {
     private volatile Optional<Tenure> confirmed = Optional.empty();
     private volatile Optional<Taken> taken = Optional.empty();
     private volatile Optional<StoreFailure> failure = Optional.empty();
-    private volatile OwnerNotes notes = OwnerNotes.NONE;
+    private volatile Map<BrokerId, Long> keeps = Map.of();
     private volatile Instant checked = Instant.EPOCH;
 
     /// The folder whose newest checkpoint has been compared. A history that begins later is found by its notes.
@@ -99,7 +100,7 @@ public final class FolderOwnership {
 
     /// Returns the longest `archive.keep.ms` of all registered brokers, also of stopped ones, as of the latest check.
     public long keepMillis() {
-        return Math.max(keep.toMillis(), notes.keepMillisMax());
+        return keeps.values().stream().reduce(keep.toMillis(), Math::max);
     }
 
     /// Returns the parts of the broker's status that concern the folder.
@@ -219,7 +220,7 @@ public final class FolderOwnership {
                 && containsLast.test(image)
                 && found.writers().stream()
                         .flatMap(note -> note.position().stream())
-                        .allMatch(position -> image.relationTo(position).isPast());
+                        .allMatch(position -> found.isPast(position, image));
         if (containsAll.test(ports.image().get())) {
             return false;
         }
@@ -269,21 +270,22 @@ public final class FolderOwnership {
     }
 
     private void confirm(String folder, OwnerNotes found) throws IOException {
+        if (found.writers().stream()
+                .anyMatch(note -> ports.image().get().broker(note.broker()).isEmpty())) {
+            // This broker may only have missed a registration.
+            catchUp();
+        }
         var image = ports.image().get();
         var note = OwnerNotes.Writer.of(folder, self, keep.toMillis(), image.position());
         if (found.writers().stream().noneMatch(note::isEquivalentTo)) {
             ports.marker().verify();
             note.put(ports.store());
         }
-        notes = found;
+        keeps = found.keepsAfter(keeps, image);
         confirmed = Optional.of(new Tenure(Optional.of(folder), Tenure.of(image).era()));
         try {
-            for (var old : found.writers()) {
-                if (old.broker().equals(self)
-                        ? !old.isEquivalentTo(note)
-                        : image.broker(old.broker()).isEmpty()) {
-                    ports.store().delete(old.key());
-                }
+            for (var old : found.outdated(note, image)) {
+                ports.store().delete(old.key());
             }
         } catch (StoreException e) {
             LOG.debug("an outdated note stays until the next check", e);

@@ -98,8 +98,9 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         var own = image.archiveHead(id)
                 .orElse(ArchiveHead.emptyAt(Offset.ZERO, Optional.empty(), ArchiveHead.NO_VERSION));
         // A leader begins an empty head at its log's start, up to which the lost history had deleted the local copy.
+        // After the recovery, an empty head may also come from a deletion, which must last.
         boolean beganAnew = own.contents().isEmpty()
-                && image.history().hasHadRecovery()
+                && image.isRecovering()
                 && own.version() > image.history().skipped();
         var start = new Offset(Math.max(
                 beganAnew ? 0 : own.start().value(),

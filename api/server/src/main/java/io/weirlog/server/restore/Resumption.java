@@ -7,18 +7,22 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.MetadataLimits;
-import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.store.ClusterMarker;
-import io.weirlog.server.store.OwnerNotes;
+import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeArchiveRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Isolation;
+import io.weirlog.v1.ListOffsetsPartition;
+import io.weirlog.v1.ListOffsetsRequest;
+import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveResponse;
+import io.weirlog.v1.StartPosition;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -50,16 +54,22 @@ final class Resumption {
         var search = new NewerHeads(old, calls, image, other);
         // A history that was lost before its next note or checkpoint leaves only its uploads.
         var heads = search.find(isTaken ? Long.MAX_VALUE : image.history().skipped());
+        var next = NextFolder.of(old, image);
+        if (isTaken && request.getTakeNewerHeads() && !request.getValidateOnly()) {
+            heads = next.withRebuilt(search, heads);
+        }
         var taken = request.getTakeNewerHeads() ? search.continuingLogs(heads) : List.<NewerHeads.Found>of();
-        var response =
-                ResumeArchiveResponse.newBuilder().setFormerFolder(old.name()).setNeeded(isTaken || !taken.isEmpty());
+        var response = ResumeArchiveResponse.newBuilder()
+                .setFormerFolder(old.name())
+                .setNeeded(isTaken || !taken.isEmpty() || image.pausesWrites());
         if (response.getNeeded() && !request.getValidateOnly()) {
             long seenIndex =
                     heads.stream().mapToLong(NewerHeads.Found::keyVersion).reduce(other.index(), Math::max);
-            var folder = prepareFolder(old, image, Math.max(seenIndex, image.index()) + 1);
+            var folder = next.name();
+            next.prepare(Math.max(seenIndex, image.index()) + 1);
             if (!taken.isEmpty()) {
                 openRecovery(seenIndex);
-                // Later appends have a new leader epoch, so they cannot pass for the other history's records.
+                ClusterCalls.concurrently(taken, this::awaitPause);
                 taken = search.continuingLogs(taken);
                 taken.stream()
                         .map(NewerHeads.Found::change)
@@ -100,38 +110,51 @@ final class Resumption {
                 .isPresent();
     }
 
-    /// Writes the new folder's marker, and protects all objects that this cluster reads elsewhere.
-    private String prepareFolder(BackupFolder old, MetadataImage image, long versionsEnd) throws IOException {
-        var store = old.store();
-        var notes = OwnerNotes.read(store, old.name());
-        if (notes.successors().isEmpty() && !ClusterMarker.exists(store, old.name())) {
-            throw RestoreProblems.refused(
-                    "the store lacks the marker of " + old.name() + ": check archive.url and the mount");
-        }
-        var folder = ClusterMarker.newFolder(old.clusterId());
-        ClusterMarker.put(store, folder, old.clusterId());
-        old.marks().put(folder, versionsEnd);
-        for (var backup : BackupFolder.all(store)) {
-            if (backup.users().contains(old.name())
-                    || image.state().archives().adopted().contains(backup.name())) {
-                backup.markUsedBy(folder);
+    /// Waits until the leader refuses appends, and has committed the earlier ones. Only those can be compared.
+    private boolean awaitPause(NewerHeads.Found found) {
+        return calls.retry(() -> {
+            ownership.catchUp();
+            int epoch = context.image()
+                    .partition(found.id())
+                    .orElseThrow(() ->
+                            RestoreProblems.refused("topic " + found.topic() + " was deleted: repeat the command"))
+                    .leaderEpoch()
+                    .value();
+            var query = ListOffsetsPartition.newBuilder()
+                    .setTopic(found.topic())
+                    .setPartition(found.id().partition());
+            var request = ListOffsetsRequest.newBuilder()
+                    .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED)
+                    .addPartitions(query.setEndOfLeaderEpoch(epoch).build());
+            var logEnd = offset(request);
+            var committed = offset(request.setPartitions(
+                    0,
+                    query.setPosition(
+                            StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()))));
+            if (logEnd.getLeaderEpoch() != epoch
+                    || committed.getOffset()
+                            < Math.min(logEnd.getOffset(), found.head().end().value())) {
+                throw new ProblemException(RestoreProblems.transientFailure(
+                        ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
+                        "topic " + found.topic() + " has records that are not yet committed"));
             }
-        }
-        for (var note : notes.writers()) {
-            // The `archive.keep.ms` of a stopped broker still counts.
-            OwnerNotes.Writer.of(folder, note.broker(), note.keepMillis(), Optional.empty())
-                    .put(store);
-        }
-        return folder;
+            return true;
+        });
+    }
+
+    private ListedOffset offset(ListOffsetsRequest.Builder request) {
+        return calls.call(
+                        ConsumerServiceGrpc.getListOffsetsMethod(),
+                        request.build(),
+                        response -> Stream.of(response.getOffsets(0).getProblem()))
+                .getOffsets(0);
     }
 
     /// The newer records have producer ids and epochs that these metadata would give out again, and a retention that
-    /// they may not know. No history contains the position, because era ids are random.
+    /// they may not know.
     private void openRecovery(long seenIndex) {
         calls.propose(new MetadataCommand.AlterHistory(
-                ClusterCalls.requestId(),
-                new HistoryRequest.Open(
-                        Optional.of(new HistoryPosition(0, 0, seenIndex)), System.currentTimeMillis())));
+                ClusterCalls.requestId(), HistoryRequest.Open.forNewerHeads(seenIndex, System.currentTimeMillis())));
     }
 
     private void propose(ArchiveRequest request) {

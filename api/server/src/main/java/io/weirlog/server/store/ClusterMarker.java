@@ -54,11 +54,11 @@ public final class ClusterMarker {
         this.image = image;
         this.metadata = metadata;
         this.clock = clock;
-        candidate = newFolder(clusterId);
+        candidate = folderName(clusterId, UUID.randomUUID());
     }
 
-    public static String newFolder(String clusterId) {
-        return clusterId + "." + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits(), 10);
+    public static String folderName(String clusterId, UUID unique) {
+        return clusterId + "." + HexFormat.of().toHexDigits(unique.getLeastSignificantBits(), 10);
     }
 
     public static void put(ObjectStore store, String folder, String clusterId) throws IOException {

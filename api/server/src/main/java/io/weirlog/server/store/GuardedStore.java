@@ -5,6 +5,7 @@ import io.weirlog.log.store.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Refuses to use a store that lacks the cluster's marker. Otherwise a leader would commit objects that no other
 /// broker can read, and all replicas would delete their copies.
@@ -13,6 +14,8 @@ import java.util.Optional;
 /// @param verifiesEachTime true for a folder, which can be unmounted at any time and is cheap to ask
 public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner, boolean verifiesEachTime)
         implements ObjectStore {
+    private static final Pattern UPLOAD = Pattern.compile("[^/]+/(checkpoints|topics)/");
+
     @FunctionalInterface
     public interface Owner {
         /// Fails unless this history of the metadata owns the cluster's folder (A8).
@@ -22,6 +25,10 @@ public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner,
     @Override
     public void put(String key, Body body) throws IOException {
         requireOwner();
+        if (UPLOAD.matcher(key).lookingAt() && !key.startsWith(marker.folder() + "/")) {
+            // A checkpoint that began before the move would become the newest one of the other history.
+            throw new StoreException(StoreException.Kind.RETRIABLE, "the cluster has moved to another folder");
+        }
         store.put(key, body);
     }
 

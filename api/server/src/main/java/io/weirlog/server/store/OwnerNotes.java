@@ -2,15 +2,20 @@ package io.weirlog.server.store;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.store.ObjectStore;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The notes that say who owns a cluster's folder (ADR 41). All facts are in the keys, so one listing reads them:
 ///
@@ -23,6 +28,7 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
 
     private static final Pattern WRITER = Pattern.compile(".*/broker-(\\d{1,10})-(\\d{1,18})-([^-]+)-[0-9a-f]{8}");
     private static final Pattern SUCCESSOR = Pattern.compile(".*/successor-(\\d{1,18})-[0-9a-f]{8}-(.+)");
+    private static final int DELETIONS_MAX = 100;
     private static final long KEEP_MILLIS_MAX = 999_999_999_999_999_999L;
 
     /// A broker that writes to the folder.
@@ -93,8 +99,34 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
         return successors.stream().map(Successor::name).findFirst();
     }
 
-    public long keepMillisMax() {
-        return writers.stream().mapToLong(Writer::keepMillis).max().orElse(0);
+    /// Whether a note's position belongs to the image's history. The metadata forget the era of a broker that stays
+    /// away for long, but each broker with a later note has compared that position before.
+    public boolean isPast(HistoryPosition position, MetadataImage image) {
+        var eras = image.history().eras();
+        return image.relationTo(position).isPast()
+                || (eras.size() == History.ERAS_MAX
+                        && position.index() <= eras.getFirst().afterIndex()
+                        && writers.stream()
+                                .flatMap(note -> note.position().stream())
+                                .anyMatch(later -> image.relationTo(later) == History.Relation.CONTAINED));
+    }
+
+    /// Returns `archive.keep.ms` by registered broker. A known value outlasts the loss of its note.
+    public Map<BrokerId, Long> keepsAfter(Map<BrokerId, Long> known, MetadataImage image) {
+        var keeps = new TreeMap<>(known);
+        keeps.putAll(writers.stream().collect(Collectors.toMap(Writer::broker, Writer::keepMillis, Math::max)));
+        keeps.keySet().removeIf(broker -> image.broker(broker).isEmpty());
+        return keeps;
+    }
+
+    /// Returns some of the notes that `own` replaces, or whose brokers have left. Writers wait for their deletion.
+    public List<Writer> outdated(Writer own, MetadataImage image) {
+        return writers.stream()
+                .filter(note -> note.broker.equals(own.broker)
+                        ? !note.isEquivalentTo(own)
+                        : image.broker(note.broker).isEmpty())
+                .limit(DELETIONS_MAX)
+                .toList();
     }
 
     static ObjectStore.Body text(String line) {

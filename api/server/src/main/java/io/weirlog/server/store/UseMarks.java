@@ -1,5 +1,6 @@
 package io.weirlog.server.store;
 
+import io.weirlog.log.store.ObjectKeys;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import java.io.IOException;
@@ -7,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// The marks `<folder>/restored-by/<other folder>` of the clusters that read a folder's objects. Every method blocks.
@@ -40,12 +43,27 @@ public record UseMarks(ObjectStore store, String folder) {
     public long versionsEnd(Collection<String> ignored) throws IOException {
         long end = 0;
         for (var user : users()) {
-            end = ignored.contains(user) ? end : Math.max(end, read(user));
+            end = ignored.contains(user) ? end : Math.max(end, read(user, Long.MAX_VALUE));
         }
         return end;
     }
 
-    private long read(String user) throws IOException {
+    /// Asks for the mark of each cluster in the store by its key, in case a listing omits it. Returns their versions.
+    public SortedMap<String, Long> probe(Collection<String> ignored) throws IOException {
+        var found = new TreeMap<String, Long>();
+        store.forEachPage("", page -> {
+            for (var other : page.folders()) {
+                var user = other.substring(0, other.length() - 1);
+                if (ObjectKeys.isValidFolder(other) && !ignored.contains(user)) {
+                    found.put(user, read(user, 0));
+                }
+            }
+        });
+        found.values().removeIf(end -> end == 0);
+        return found;
+    }
+
+    private long read(String user, long ifMissing) throws IOException {
         try {
             var content = CONTENT.matcher(new String(store.readAll(key(user), BYTES_MAX), StandardCharsets.UTF_8));
             return content.matches() ? Long.parseLong(content.group(1)) : Long.MAX_VALUE;
@@ -53,7 +71,7 @@ public record UseMarks(ObjectStore store, String folder) {
             if (e.kind() != StoreException.Kind.MISSING) {
                 throw e;
             }
-            return Long.MAX_VALUE;
+            return ifMissing;
         }
     }
 

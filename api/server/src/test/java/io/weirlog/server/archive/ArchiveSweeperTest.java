@@ -101,6 +101,23 @@ class ArchiveSweeperTest {
     }
 
     @Test
+    void aMarkThatTheListingOmitsStillProtects() throws Exception {
+        var scene = UploadScene.of();
+        scene.archive("a");
+        scene.archive("b");
+        var objects = scene.store.objects();
+        objects.put("other/cluster", new byte[1]);
+        scene.store.inject((call, _) -> {
+            objects.compute("own/restored-by/other", (_, _) -> call == FaultyStore.Call.LIST ? null : new byte[1]);
+            return FaultyStore.Fault.NONE;
+        });
+        assertEquals(0, scene.sweep(scene.image()));
+        scene.store.calm();
+        objects.remove("own/restored-by/other");
+        assertEquals(1, scene.sweep(scene.image()));
+    }
+
+    @Test
     void aRestoredTopicKeepsAndContinuesItsObjects() throws Exception {
         var scene = UploadScene.of();
         scene.archive("a");

@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +27,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.History;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
 import io.weirlog.server.store.OwnerNotes;
@@ -219,6 +221,77 @@ class FolderOwnershipTest {
         store.put("own/restored-by/older", BODY);
         assertEquals(Long.MAX_VALUE, marks.versionsEnd(List.of()));
         assertEquals(7, marks.versionsEnd(List.of("older")));
+    }
+
+    @Test
+    void anUpgradeAndAnAbsentBrokersForgottenEraRaiseNoAlarm() throws IOException {
+        begin(3);
+        broker(2, 1).ownership().check();
+        checkpoint("own");
+        state = state.evolve(new MetadataEvent.FeatureLevelFinalized(4));
+        elect();
+        broker(2, 1).ownership().check();
+        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.Open(Optional.empty(), 0)));
+        var running = broker(1, 1).ownership();
+        for (int i = 0; i <= History.ERAS_MAX; i++) {
+            elect();
+            if (i % 100 == 0) {
+                running.check();
+            }
+        }
+        assertTrue(running.isOwner());
+    }
+
+    @Test
+    void aLongKeepOutlastsItsNoteButNotItsBroker() throws IOException {
+        begin(3);
+        broker(1, 30).ownership().check();
+        for (int i = 0; i < 150; i++) {
+            OwnerNotes.Writer.of("own", new BrokerId(9), Long.MAX_VALUE, Optional.empty())
+                    .put(store);
+        }
+        var second = broker(2, 1).ownership();
+        second.check();
+        assertEquals(52, OwnerNotes.read(store, "own").writers().size(), "one check deletes 100 notes");
+        store.objects().keySet().removeIf(key -> key.contains("/broker-1-"));
+        second.check();
+        assertEquals(Duration.ofDays(30).toMillis(), second.keepMillis());
+    }
+
+    @Test
+    void aRepeatedMoveLeavesOneMarkAndNothingIsUploadedToTheFormerFolder() throws IOException {
+        begin(4);
+        var old = new BackupFolder(store, "own");
+        NextFolder.of(old, image()).prepare(9);
+        elect();
+        var copy = image();
+        var next = NextFolder.of(old, copy);
+        next.prepare(9);
+        assertEquals(List.of(next.name()), old.users());
+        apply(new ArchiveRequest.Move("own", next.name()));
+        var late = CheckpointKey.of("own", state.index(), 0, 0).text();
+        assertThrows(StoreException.class, () -> broker(1, 1).store().put(late, BODY));
+        assertNotEquals(next.name(), NextFolder.of(old, copy).name(), "an older copy needs another folder");
+    }
+
+    @Test
+    void aNewerHeadNeedsPausedWritesAndKeepsADeletion() throws IOException {
+        begin(4);
+        var id = new TopicPartition(new TopicId(UUID.randomUUID()), 0);
+        apply(new MetadataCommand.CreateTopic(
+                ClusterCalls.requestId(), new NewTopic("t", id.topicId(), 1, 1, RestoreScene.TIERED)));
+        commit(id, 100);
+        var epoch = image().partition(id).orElseThrow().leaderEpoch();
+        var take = new ArchiveRequest.TakeHeads(List.of(
+                new ArchiveRequest.HeadChange(id, epoch, image().archiveHead(id).orElseThrow())));
+        apply(new ArchiveRequest.AdvanceStart(id, epoch, new Offset(50), Optional.empty()));
+        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.Open(Optional.empty(), 0)));
+        assertTrue(apply(take) instanceof MetadataReply.Rejected);
+        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), HistoryRequest.Open.forNewerHeads(1, 0)));
+        assertTrue(apply(take) instanceof MetadataReply.Done);
+        assertEquals(new Offset(50), image().archiveHead(id).orElseThrow().start());
+        apply(new ArchiveRequest.Move("own", "new"));
+        assertFalse(image().pausesWrites());
     }
 
     private void assertStopped(String cause, Broker broker) {

@@ -8,16 +8,23 @@ import static io.weirlog.server.restore.RestoreScene.write;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.image.Recovery;
 import io.weirlog.metadata.inspect.SoleVoter;
 import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.HistoryProposal;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.DescribeArchiveRequest;
 import java.io.IOException;
@@ -27,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +52,9 @@ class RivalClustersTest {
 
     private final Path folder;
     private final RestoreScene scene;
+
+    /// Of the node that started last.
+    private int internalPort;
 
     RivalClustersTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
@@ -72,6 +84,30 @@ class RivalClustersTest {
             }
             assertEquals(10, records(next.client(), "x").size());
             assertEquals(10, records(next.client(), "y").size());
+        }
+    }
+
+    @Test
+    void theMiddleClusterOfAChainDestroysNothingWhenItReturns() throws Exception {
+        var first = archiveTen("x");
+        String second;
+        try (var middle = start("middle", A_DAY)) {
+            second = scene.backupOf(middle.client()).name();
+            restore(middle.client(), RestoreOptions.cluster(first));
+            middle.client().backups().adopt(first, true);
+            scene.archive(middle, "x", 5);
+        }
+        try (var last = start("last", BRIEFLY)) {
+            restore(last.client(), RestoreOptions.cluster(second));
+            try (var middle = start("middle", BRIEFLY)) {
+                middle.client().admin().deleteTopic("x");
+                awaitSweep(middle);
+            }
+            last.client().backups().adopt(second, true);
+            awaitSweep(last);
+        }
+        try (var last = start("last", A_DAY)) {
+            assertEquals(15, records(last.client(), "x").size());
         }
     }
 
@@ -143,6 +179,79 @@ class RivalClustersTest {
                     .highWatermark()
                     .isPresent());
             assertTakesNewerHead(node, records);
+        }
+    }
+
+    @Test
+    void theNewerHeadsNeedNoManifest() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        var records = archiveMore(A_DAY);
+        for (var file : scene.files("", ".manifest")) {
+            Files.delete(file);
+        }
+        try (var copy = start("copy", BRIEFLY)) {
+            assertTakesNewerHead(copy, records);
+        }
+    }
+
+    @Test
+    void aWriterWaitsForAnInterruptedResumptionAndLosesNothing() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        archiveMore(A_DAY);
+        try (var copy = start("copy", A_DAY);
+                var producer = copy.client().producer()) {
+            var client = copy.client();
+            awaitStopped(copy, "another history");
+            HistoryProposal.send(copy, internalPort, HistoryRequest.Open.forNewerHeads(1, System.currentTimeMillis()));
+            await(() ->
+                    client.admin().describeTopic("x").partitions().getFirst().leaderEpoch() > Recovery.EPOCH_MARGIN);
+            assertEquals(10, records(client, "x").size());
+            var sent = producer.send(ProducerRecord.of("x", "late", "value"));
+            assertThrows(TimeoutException.class, () -> sent.get(1, TimeUnit.SECONDS));
+            assertEquals(1, client.backups().resume(true, TIMEOUT).getTakenCount());
+            sent.join();
+            assertEquals(31, records(client, "x").size());
+        }
+    }
+
+    @Test
+    void recordsThatWereDeletedAfterARecoveryStayDeleted() throws Exception {
+        archiveTen("x");
+        try (var node = start("old", A_DAY)) {
+            var client = node.client();
+            HistoryProposal.send(node, internalPort, HistoryRequest.Open.forNewerHeads(1, System.currentTimeMillis()));
+            awaitAccepted(() -> client.recoveries().end());
+            await(() -> {
+                client.admin().deleteRecords(Map.of(new PartitionRef("x", 0), 10L));
+                return records(client, "x").isEmpty();
+            });
+            assertEquals(0, client.backups().resume(true, TIMEOUT).getTakenCount());
+        }
+    }
+
+    @Test
+    void aStoppedClusterKeepsItsLocalCopiesUntilItMoves() throws Exception {
+        try (var old = start("old", A_DAY)) {
+            scene.backupOf(old.client());
+            old.create("x", 1, RestoreScene.TIERED);
+            scene.archive(old, "x", 10);
+        }
+        copy("old", "copy");
+        archiveMore(A_DAY);
+        try (var copy = start("copy", A_DAY);
+                var files = Files.walk(folder.resolve("copy/partitions"))) {
+            var segment = files.filter(file -> file.toString().endsWith("00.log"))
+                    .findAny()
+                    .orElseThrow();
+            awaitStopped(copy, "another history");
+            copy.client().admin().alterTopic("x", ONLY_IN_STORE, Set.of());
+            // The folder's owner meanwhile completes several uploads and checkpoints.
+            archiveMore(A_DAY);
+            assertTrue(Files.exists(segment));
+            copy.client().backups().resume(false, TIMEOUT);
+            await(() -> !Files.exists(segment));
         }
     }
 
@@ -238,7 +347,9 @@ class RivalClustersTest {
     }
 
     private TestNode start(String name, String keepMillis) throws NodeStartException {
+        internalPort = FreePorts.next();
         return scene.archiving(NodeSetup.in(folder.resolve(name)))
+                .with(ConfigKeys.INTERNAL_PORT, Integer.toString(internalPort))
                 .with(ConfigKeys.ARCHIVE_KEEP_MS, keepMillis)
                 .start();
     }

@@ -204,6 +204,12 @@ public final class AppendAnswers {
             case AppendRefusal.OutsideTransaction(var start) -> ServerProblems.outsideTransaction(start);
             case AppendRefusal.TransactionNotOpen() -> ServerProblems.transactionNotOpen();
             case AppendRefusal.TransactionUnconfirmed(var why) -> ServerProblems.transactionUnconfirmed(why);
+            case AppendRefusal.Paused() ->
+                ServerProblems.overloaded("archive resume").toBuilder()
+                        .setMessage(
+                                "topic '" + topic + "' takes no records until `weirlog archive resume` has finished:"
+                                        + " repeat that command if it was interrupted")
+                        .build();
             case AppendRefusal.Overloaded(var limit) -> ServerProblems.overloaded(limit);
             case AppendRefusal.TimedOut() ->
                 Problems.problem(

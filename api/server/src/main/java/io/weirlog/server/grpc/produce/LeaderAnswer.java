@@ -30,6 +30,7 @@ sealed interface LeaderAnswer {
                         AppendRefusal.TransactionUnconfirmed _,
                         AppendRefusal.NotEnoughReplicas _,
                         AppendRefusal.Overloaded _,
+                        AppendRefusal.Paused _,
                         AppendRefusal.TimedOut _,
                         AppendRefusal.StorageFailed _ -> Fate.REFUSED;
             };
