@@ -156,6 +156,7 @@ public final class Backups {
         return request.putAllConfigs(settings.configs())
                 .setAcceptLoss(settings.acceptLoss())
                 .setSkipReading(settings.skipReading())
+                .setTakeNewerHeads(settings.newerHeads())
                 .setBackup(options.backup().orElse(""))
                 .setTopic(options.topic().orElse(""))
                 .setNewName(options.newName().orElse(""))

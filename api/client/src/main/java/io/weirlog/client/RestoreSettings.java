@@ -10,23 +10,32 @@ import java.util.Optional;
 /// @param configs replace those of each restored topic
 /// @param acceptLoss whether a topic is restored without the records of missing and damaged objects
 /// @param skipReading whether the objects are only listed, which misses damage inside them
+/// @param newerHeads whether the uploads after another cluster's last checkpoint are included
 public record RestoreSettings(
-        Optional<Instant> time, Map<String, String> configs, boolean acceptLoss, boolean skipReading) {
-    public static final RestoreSettings DEFAULT = new RestoreSettings(Optional.empty(), Map.of(), false, false);
+        Optional<Instant> time,
+        Map<String, String> configs,
+        boolean acceptLoss,
+        boolean skipReading,
+        boolean newerHeads) {
+    public static final RestoreSettings DEFAULT = new RestoreSettings(Optional.empty(), Map.of(), false, false, false);
 
     public RestoreSettings {
         configs = Map.copyOf(configs);
     }
 
     public RestoreSettings at(Instant chosen) {
-        return new RestoreSettings(Optional.of(chosen), configs, acceptLoss, skipReading);
+        return new RestoreSettings(Optional.of(chosen), configs, acceptLoss, skipReading, newerHeads);
     }
 
     public RestoreSettings withConfigs(Map<String, String> overrides) {
-        return new RestoreSettings(time, overrides, acceptLoss, skipReading);
+        return new RestoreSettings(time, overrides, acceptLoss, skipReading, newerHeads);
     }
 
     public RestoreSettings acceptingLoss() {
-        return new RestoreSettings(time, configs, true, skipReading);
+        return new RestoreSettings(time, configs, true, skipReading, newerHeads);
+    }
+
+    public RestoreSettings withNewerHeads() {
+        return new RestoreSettings(time, configs, acceptLoss, skipReading, true);
     }
 }

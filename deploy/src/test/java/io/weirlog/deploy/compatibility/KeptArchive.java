@@ -9,12 +9,14 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.archive.Checkpoints;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -90,6 +92,27 @@ final class KeptArchive {
     static void restoreCluster(WeirlogClient client) {
         restore(client, RestoreOptions.cluster("processes"));
         check(client);
+    }
+
+    /// Moves the only backup of another store into the cluster's own, and restores its topics under new names.
+    static void restoreForeign(WeirlogClient client, Path from, Path to) throws IOException {
+        try (var files = Files.list(from.resolve("archive"))) {
+            var backup = files.filter(one -> Files.isDirectory(one.resolve("checkpoints")))
+                    .findFirst()
+                    .orElseThrow();
+            var name = backup.getFileName().toString();
+            Files.move(backup, to.resolve("archive").resolve(name));
+            for (var topic : List.of(TIERED, COMPACTED)) {
+                restore(
+                        client,
+                        new RestoreOptions(
+                                Optional.of(name), Optional.of(topic), Optional.of("foreign-" + topic), false));
+            }
+        }
+        assertEquals(VALUES, KeptData.committedValues(client, "foreign-" + TIERED));
+        assertEquals(
+                VALUES.getLast(),
+                KeptData.committedValues(client, "foreign-" + COMPACTED).getLast());
     }
 
     private static void restore(WeirlogClient client, RestoreOptions options) {

@@ -144,6 +144,10 @@ class KeptDataTest {
                 KeptAdministration.goOn(client, addresses.getLast());
                 KeptArchive.goOn(client);
                 KeptQueue.goOn(session, folder);
+                if (count > 1 && !release.isKeptAnew()) {
+                    Archives.unpack(release.kept().resolve("nodes-1.zip"), scratch);
+                    KeptArchive.restoreForeign(client, scratch, folder);
+                }
             } else if (count == 1) {
                 laterNamesAreStillFree(client);
             }

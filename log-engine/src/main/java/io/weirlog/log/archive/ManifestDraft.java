@@ -16,12 +16,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// A head's manifest while it is repaired. Lost parts of it are rebuilt, and objects can be replaced or given up. Only
-/// [#write] changes the store. It blocks, and needs no cluster.
+/// [#write] stores a manifest. It blocks, and needs no cluster.
 public final class ManifestDraft {
     private final ObjectStore store;
     private final Manifest.Source source;
@@ -235,6 +236,32 @@ public final class ManifestDraft {
         removed.forEach(contested::remove);
         removed.forEach(entry -> withoutEpochs.remove(entry.object()));
         return removed;
+    }
+
+    /// Turns the damaged blocks of an object into gaps, and at once stores its other blocks as new objects.
+    ///
+    /// @param damaged each begins and ends with a block, or with the object
+    public void giveUpBlocks(ArchivedObject object, List<OffsetRange> damaged, Function<ArchiveKey.Kind, String> newKey)
+            throws IOException {
+        var borders = new TreeSet<>(List.of(object.start(), object.end()));
+        damaged.forEach(range -> borders.addAll(List.of(range.from(), range.to())));
+        // Blocks of deleted records are not copied, because no check has read them.
+        ObjectReader.open(store, object).footer().blocks().stream()
+                .map(ObjectFooter.Block::end)
+                .filter(end -> !end.isAfter(start()))
+                .forEach(borders::add);
+        var parts = new ArrayList<ArchivedObject>();
+        var from = borders.removeFirst();
+        for (var to : borders) {
+            var part = new OffsetRange(from, to);
+            parts.add(
+                    damaged.contains(part) || !to.isAfter(start())
+                            ? ArchivedObject.gap(part)
+                            : ObjectCopy.put(store, object, part, newKey.apply(ArchiveKey.Kind.RECORDS)));
+            from = to;
+        }
+        long millis = remove(object.offsets()).getLast().timeMillis(nowMillis);
+        parts.forEach(part -> add(new Manifest.Entry(part, millis)));
     }
 
     /// Makes [#write] store all pages anew.

@@ -1,25 +1,48 @@
 package io.weirlog.log.archive;
 
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// The bytes of a stored object, validated and held in memory one block at a time.
 final class ObjectCopy extends InputStream {
     private final ObjectReader reader;
+    private final List<ObjectFooter.Block> blocks;
+    private final ObjectFooter footer;
     private int nextBlock;
     private ByteBuffer piece = ByteBuffer.allocate(0);
 
-    private ObjectCopy(ObjectReader reader) {
+    private ObjectCopy(ObjectReader reader, List<ObjectFooter.Block> blocks, ObjectFooter footer) {
+        this.blocks = blocks;
+        this.footer = footer;
         this.reader = reader;
     }
 
     /// Stores an object under a second key.
     static ArchivedObject put(ObjectStore store, ArchivedObject object, String key) throws IOException {
+        return put(store, object, object.offsets(), key);
+    }
+
+    /// Stores a part of an object as an object of its own.
+    ///
+    /// @param part begins and ends with a block, or with the object
+    static ArchivedObject put(ObjectStore store, ArchivedObject object, OffsetRange part, String key)
+            throws IOException {
         var reader = ObjectReader.open(store, object);
-        store.put(key, new ObjectStore.Body(object.sizeBytes(), () -> new ObjectCopy(reader)));
-        return reader.footer().describe(key);
+        var blocks = reader.footer().blocks().stream()
+                .filter(block ->
+                        block.end().isAfter(part.from()) && !block.end().isAfter(part.to()))
+                .toList();
+        // The positions of the blocks are not encoded, so those in the original do no harm.
+        var footer = part.equals(object.offsets())
+                ? reader.footer()
+                : new ObjectFooter(
+                        part.from(), part.to(), blocks, reader.footer().abortedBetween(part.from(), part.to()));
+        store.put(key, new ObjectStore.Body(footer.objectBytes(), () -> new ObjectCopy(reader, blocks, footer)));
+        return footer.describe(key);
     }
 
     @Override
@@ -38,11 +61,9 @@ final class ObjectCopy extends InputStream {
     }
 
     private boolean fill() throws IOException {
-        var blocks = reader.footer().blocks();
+
         if (!piece.hasRemaining() && nextBlock <= blocks.size()) {
-            piece = nextBlock < blocks.size()
-                    ? reader.read(blocks.get(nextBlock))
-                    : ByteBuffer.wrap(reader.footer().encode());
+            piece = nextBlock < blocks.size() ? reader.read(blocks.get(nextBlock)) : ByteBuffer.wrap(footer.encode());
             nextBlock++;
         }
         return piece.hasRemaining();

@@ -68,6 +68,9 @@ final class ArchiveRestoreCommand extends ClientCommand {
             description = "Only check that the objects exist. That is faster, and misses damage inside them.")
     private boolean skipReading;
 
+    @Option(names = "--newer-heads", description = "With --from: include the uploads after the last checkpoint.")
+    private boolean newerHeads;
+
     @Option(names = "--without-offsets", description = "Leave groups and queues out.")
     private boolean withoutOffsets;
 
@@ -89,7 +92,7 @@ final class ArchiveRestoreCommand extends ClientCommand {
                     newName.isPresent() ? "--as needs a TOPIC" : "name a deleted TOPIC, or a cluster with --from");
         }
         var options = new RestoreOptions(backup, topic, newName, !withoutOffsets);
-        var settings = new RestoreSettings(at, Converters.plainConfigs(configs), acceptLoss, skipReading);
+        var settings = new RestoreSettings(at, Converters.plainConfigs(configs), acceptLoss, skipReading, newerHeads);
         try (var client = bootstrap.client()) {
             var plan = client.backups().plan(options, settings, timeout);
             if (dryRun || !RestoreOutput.hasWork(plan)) {

@@ -10,6 +10,7 @@ import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
@@ -18,6 +19,7 @@ import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.request.ProblemException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,6 +33,11 @@ public final class ArchivedBatches {
         /// @param batch valid only during the call
         /// @param startOffset records before it were deleted
         void visit(int partition, RecordBatch batch, long startOffset) throws IOException, MalformedBatchException;
+
+        /// Returns whether a block is left out unread.
+        default boolean skips(ObjectFooter.Block block) {
+            return false;
+        }
 
         /// Receives a damaged or missing manifest, object or block. If this returns, the reading continues after it.
         default void lost(int partition, IOException cause) throws IOException {
@@ -49,7 +56,7 @@ public final class ArchivedBatches {
     /// @param at absent for the newest
     public record Point(String backup, Optional<Instant> at) {}
 
-    /// Reads a topic as of a checkpoint.
+    /// Reads a topic as of a checkpoint. Without a time, the later uploads follow.
     ///
     /// @param topic a name, or the id of a deleted topic
     /// @param partition absent for all
@@ -64,26 +71,52 @@ public final class ArchivedBatches {
             throws IOException {
         var folder = BackupFolder.find(store, point.backup(), Optional.empty());
         var checkpoint = RestoreSource.choose(folder, folder.checkpoints(), point.at(), notes);
-        var source = BackupTopics.require(checkpoint.image(), topic);
+        var image = checkpoint.image();
+        var source = BackupTopics.require(image, topic);
         if (partition.isPresent() && source.partition(partition.get()).isEmpty()) {
             throw new ProblemException(ServerProblems.unknownPartition(
                     topic, partition.get(), source.partitions().size()));
         }
-        if (source.archive().heads().isEmpty()) {
+        var later = new HashMap<Integer, ArchiveHead>();
+        var numbers = source.partitions().stream()
+                .map(PartitionImage::partition)
+                .filter(number -> partition.map(number::equals).orElse(true))
+                .toList();
+        if (point.at().isEmpty()) {
+            for (int number : numbers) {
+                LaterUploads.head(folder, image, source, number).ifPresent(head -> later.put(number, head));
+            }
+        }
+        if (source.archive().heads().isEmpty() && later.isEmpty()) {
             throw RestoreProblems.refused("topic '" + source.name() + "' was not archived at "
                     + checkpoint.key().time());
         }
         notes.accept("reading the checkpoint of " + checkpoint.key().time() + " in " + folder.name());
-        for (var head : source.archive().heads().entrySet()) {
-            if (partition.map(head.getKey()::equals).orElse(true)) {
-                var draft = draft(store, source, head.getValue());
-                draft.rebuilt().forEach(loss -> notes.accept("a list of objects is rebuilt: " + loss.problem()));
-                for (var hole : draft.holes()) {
-                    visitor.lost(head.getKey(), new DamagedObjectException(hole.problem()));
-                }
-                read(store, head.getKey(), draft.objects(), head.getValue().start(), visitor);
+        for (int number : numbers) {
+            var head = source.archiveHead(number);
+            if (head.isPresent()) {
+                read(
+                        store,
+                        number,
+                        objects(draft(store, source, head.get()), number, notes, visitor),
+                        head.get().start(),
+                        visitor);
+            }
+            var newer = later.get(number);
+            if (newer != null) {
+                var rest = newer.from(head.map(ArchiveHead::end).orElse(Offset.ZERO));
+                read(store, number, objects(draft(store, source, rest), number, notes, visitor), rest.start(), visitor);
             }
         }
+    }
+
+    private static List<ArchivedObject> objects(
+            ManifestDraft draft, int partition, Consumer<String> notes, Visitor visitor) throws IOException {
+        draft.rebuilt().forEach(loss -> notes.accept("a list of objects is rebuilt: " + loss.problem()));
+        for (var hole : draft.holes()) {
+            visitor.lost(partition, new DamagedObjectException(hole.problem()));
+        }
+        return draft.objects();
     }
 
     static ManifestDraft draft(ObjectStore store, TopicImage topic, ArchiveHead head) throws IOException {
@@ -126,7 +159,7 @@ public final class ArchivedBatches {
 
     private static void read(ObjectReader reader, int partition, Offset from, Visitor visitor) throws IOException {
         for (var block : reader.footer().blocks()) {
-            if (block.end().isAfter(from)) {
+            if (block.end().isAfter(from) && !visitor.skips(block)) {
                 attempt(partition, reader.key(), visitor, () -> read(reader, block, partition, from, visitor));
             }
         }

@@ -105,7 +105,11 @@ public final class BackupApi {
         // With a handler, a message to a cancelled call is dropped instead of throwing.
         ((ServerCallStreamObserver<RestoreResponse>) responses).setOnCancelHandler(() -> {});
         var _ = inTurn(() -> {
-                    new RestoreRun(context(), new ClusterCalls(context(), call::isCancelled), responses::onNext)
+                    new RestoreRun(
+                                    context(),
+                                    new ClusterCalls(context(), call::isCancelled),
+                                    Optional.ofNullable(call.getDeadline()),
+                                    responses::onNext)
                             .run(request);
                     return request;
                 })

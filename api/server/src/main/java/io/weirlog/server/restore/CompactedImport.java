@@ -5,6 +5,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.EmptyBatch;
 import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.archive.ObjectFooter;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Copies one partition of a compacted topic from the store into its new log, at the same offsets. Batches without
@@ -68,9 +70,13 @@ final class CompactedImport {
     }
 
     /// @param progress receives the size of each batch
-    void run(ObjectStore store, List<ArchivedObject> objects, LongConsumer progress) {
+    void run(
+            ObjectStore store,
+            List<ArchivedObject> objects,
+            Predicate<ObjectFooter.Block> isLost,
+            LongConsumer progress) {
         acknowledgedEnd = logEnd();
-        calls.retry(() -> copy(store, objects, progress), () -> acknowledgedEnd);
+        calls.retry(() -> copy(store, objects, isLost, progress), () -> acknowledgedEnd);
         if (startOffset.value() > 0
                 && TopicConfigs.effective(topic.configs())
                         .list(TopicConfigs.CLEANUP_POLICY)
@@ -104,7 +110,12 @@ final class CompactedImport {
                 .getOffset();
     }
 
-    private long copy(ObjectStore store, List<ArchivedObject> objects, LongConsumer progress) throws IOException {
+    private long copy(
+            ObjectStore store,
+            List<ArchivedObject> objects,
+            Predicate<ObjectFooter.Block> isLost,
+            LongConsumer progress)
+            throws IOException {
         inFlight.clear();
         results.clear();
         inFlightBytes = 0;
@@ -115,14 +126,22 @@ final class CompactedImport {
                     partition,
                     objects,
                     new Offset(Math.max(sentEnd, startOffset.value())),
-                    (_, batch, start) -> {
-                        if (batch.baseOffset() < sentEnd) {
-                            throw RestoreProblems.refused(
-                                    "the backup has changed since the restore began: delete the topic and restore it again");
+                    new ArchivedBatches.Visitor() {
+                        @Override
+                        public boolean skips(ObjectFooter.Block block) {
+                            return isLost.test(block);
                         }
-                        fillGap(stream, batch.baseOffset());
-                        send(stream, importable(batch, start));
-                        progress.accept(batch.sizeBytes());
+
+                        @Override
+                        public void visit(int number, RecordBatch batch, long start) throws MalformedBatchException {
+                            if (batch.baseOffset() < sentEnd) {
+                                throw RestoreProblems.refused(
+                                        "the backup has changed since the restore began: delete the topic and restore it again");
+                            }
+                            fillGap(stream, batch.baseOffset());
+                            send(stream, importable(batch, start));
+                            progress.accept(batch.sizeBytes());
+                        }
                     });
             fillGap(stream, endOffset.value());
             while (!inFlight.isEmpty()) {

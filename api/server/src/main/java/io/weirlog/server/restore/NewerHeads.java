@@ -123,6 +123,10 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
     }
 
     private List<ArchiveKey> newestManifests(String path, long versionsEnd) throws IOException {
+        return newestManifests(folder, path, versionsEnd);
+    }
+
+    static List<ArchiveKey> newestManifests(BackupFolder folder, String path, long versionsEnd) throws IOException {
         var keys = new TreeSet<>(Comparator.comparingLong(ArchiveKey::version)
                 .thenComparingLong(ArchiveKey::random)
                 .reversed());

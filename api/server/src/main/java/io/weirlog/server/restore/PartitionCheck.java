@@ -4,9 +4,12 @@ import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.archive.ArchiveCheck;
+import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.archive.Loss;
 import io.weirlog.log.archive.ManifestDraft;
+import io.weirlog.log.archive.ObjectFooter;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.image.TopicImage;
@@ -17,15 +20,18 @@ import io.weirlog.v1.RestoredPartition;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Finds out which records of one head the store still has. It blocks, and changes nothing.
+/// Finds out which records of one head the store still has. It blocks.
 final class PartitionCheck {
     private static final int RANGES_MAX = 100;
 
@@ -34,8 +40,11 @@ final class PartitionCheck {
     private final ManifestDraft draft;
     private final List<ArchivedObject> objects;
 
-    /// By their ends, so that an object counts once.
+    /// By their ends, so that an object or a block counts once.
     private final NavigableMap<Offset, Loss> losses = new TreeMap<>();
+
+    /// The losses inside objects whose footers are sound.
+    private final Map<ArchivedObject, List<OffsetRange>> damagedBlocks = new LinkedHashMap<>();
 
     private int objectsRead;
 
@@ -53,26 +62,67 @@ final class PartitionCheck {
         losses.putIfAbsent(loss.offsets().to(), loss);
     }
 
-    /// Reads and validates one more object, and returns false if none was left.
-    boolean readNext(LongConsumer progress) throws IOException {
-        if (objectsRead == objects.size()) {
+    boolean isRead() {
+        return objectsRead == objects.size();
+    }
+
+    /// Reads and validates the next object, and returns false if none was left or the time is up.
+    boolean readNext(LongConsumer progress, BooleanSupplier hasTime) throws IOException {
+        if (isRead() || !hasTime.getAsBoolean()) {
             return false;
         }
         var object = objects.get(objectsRead);
         try {
-            var reader = ObjectReader.open(store, object);
-            for (var block : reader.footer().blocks()) {
-                reader.copy(block, _ -> {});
-                progress.accept(block.sizeBytes());
+            if (!isLost(object) && !readBlocks(object, progress, hasTime)) {
+                return false;
             }
         } catch (IOException e) {
-            if (!Loss.isCause(e)) {
-                throw e;
-            }
-            lost(new Loss(object.key(), object.offsets(), String.valueOf(e.getMessage())));
+            lost(object, object.offsets(), e);
+            damagedBlocks.remove(object);
         }
         objectsRead++;
         return true;
+    }
+
+    private boolean readBlocks(ArchivedObject object, LongConsumer progress, BooleanSupplier hasTime)
+            throws IOException {
+        var reader = ObjectReader.open(store, object);
+        var blocks = reader.footer().blocks();
+        for (var block : blocks) {
+            // The other blocks of a damaged object may be copied, so all of them must be known.
+            if (!hasTime.getAsBoolean() && !damagedBlocks.containsKey(object)) {
+                return false;
+            }
+            try {
+                if (block.end().isAfter(head.start()) && !isDamaged(block)) {
+                    reader.copy(block, _ -> {});
+                }
+            } catch (DamagedObjectException e) {
+                var offsets =
+                        new OffsetRange(block.start(), block.equals(blocks.getLast()) ? object.end() : block.end());
+                lost(object, offsets, e);
+                damagedBlocks.computeIfAbsent(object, _ -> new ArrayList<>()).add(offsets);
+            }
+            progress.accept(block.sizeBytes());
+        }
+        return true;
+    }
+
+    private void lost(ArchivedObject object, OffsetRange offsets, IOException cause) throws IOException {
+        if (!Loss.isCause(cause)) {
+            throw cause;
+        }
+        losses.subMap(offsets.from(), false, offsets.to(), true).clear();
+        lost(new Loss(object.key(), offsets, String.valueOf(cause.getMessage())));
+    }
+
+    private boolean isLost(ArchivedObject object) {
+        return losses.containsKey(object.end()) && !damagedBlocks.containsKey(object);
+    }
+
+    boolean isDamaged(ObjectFooter.Block block) {
+        var next = losses.higherEntry(block.start());
+        return next != null && next.getValue().offsets().from().isBefore(block.end());
     }
 
     boolean hasLosses() {
@@ -83,19 +133,26 @@ final class PartitionCheck {
         return !draft.rebuilt().isEmpty();
     }
 
-    /// @param passLosses false to stop before the first lost object
+    /// @param passLosses true to include partly damaged objects; false to stop before the first object with a loss
     List<ArchivedObject> soundObjects(boolean passLosses) {
-        Predicate<ArchivedObject> isSound = object -> !losses.containsKey(object.end());
-        return (passLosses ? objects.stream().filter(isSound) : objects.stream().takeWhile(isSound)).toList();
+        return objects.stream()
+                .takeWhile(object -> passLosses || !(isLost(object) || damagedBlocks.containsKey(object)))
+                .filter(object -> !isLost(object))
+                .toList();
     }
 
-    /// Returns the manifest with new pages, and with gaps for the losses.
-    ManifestDraft repaired() throws IOException {
+    /// Stores the manifest with new pages, and with gaps for the losses.
+    ArchiveHead writeRepaired(Function<ArchiveKey.Kind, String> newKey) throws IOException {
         draft.rewritePages();
-        for (var loss : losses.values()) {
-            draft.giveUp(loss.offsets());
+        for (var object : draft.objects()) {
+            var damaged = damagedBlocks.get(object);
+            if (damaged != null) {
+                draft.giveUpBlocks(object, damaged, newKey);
+            } else if (isLost(object)) {
+                draft.giveUp(object.offsets());
+            }
         }
-        return draft;
+        return draft.write(newKey);
     }
 
     /// @param writtenEnd where the original ended, if that is known

@@ -1,12 +1,15 @@
 package io.weirlog.server.restore;
 
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.RestoreOverview;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +31,12 @@ record RestorePlan(
             notes.accept(
                     "that cluster may still run: version 0.3.0 would then delete objects that the restored topics use, as its retention says");
         }
-        var topics = source.topics().stream()
-                .map(topic -> new TopicRestore(context, calls, TopicPlan.of(source, image, topic)))
+        var plans = source.topics().stream()
+                .map(topic -> TopicPlan.of(source, image, topic))
+                .toList();
+        requireOneTime(source, image, plans);
+        var topics = LaterUploads.offer(calls, source, plans, notes).stream()
+                .map(plan -> new TopicRestore(context, calls, plan))
                 .toList();
         var readers = source.checkpoint()
                 .filter(_ ->
@@ -41,6 +48,25 @@ record RestorePlan(
                 topics,
                 readers,
                 source.isWhole() ? Optional.of(EntryRestore.of(calls, source, image)) : Optional.empty());
+    }
+
+    /// A time such as `-2h` names another checkpoint at each repetition. That would mix two times, and revive deleted
+    /// topics.
+    private static void requireOneTime(RestoreSource source, MetadataImage image, List<TopicPlan> plans) {
+        var earlier = image.state()
+                .archives()
+                .restores()
+                .of(source.backup().name())
+                .map(ClusterRestore::checkpointMillis)
+                .filter(millis -> source.isWhole() && !source.repeats(millis));
+        if (earlier.isPresent()
+                && plans.stream()
+                        .anyMatch(plan ->
+                                plan.origin().map(TopicOrigin::checkpointMillis).equals(earlier))) {
+            throw RestoreProblems.refused(
+                    "this backup was restored from the checkpoint of " + Instant.ofEpochMilli(earlier.get())
+                            + ": give that time, name one topic, or delete the restored topics first");
+        }
     }
 
     private static List<ReaderRestore> readers(ClusterCalls calls, Checkpoint checkpoint, List<TopicRestore> topics) {
@@ -98,10 +124,11 @@ record RestorePlan(
         }
     }
 
-    /// Examines each partition of the pending topics, and notes the findings. A store that stays away ends the restore.
-    void examine(ObjIntConsumer<TopicRestore> step, Consumer<String> notes) {
+    /// Examines each partition of some pending topics. A store that stays away ends the restore.
+    void examine(Predicate<TopicPlan> chosen, ObjIntConsumer<TopicRestore> step) {
         record Part(TopicRestore topic, int partition) {}
         var parts = pending().stream()
+                .filter(topic -> chosen.test(topic.plan()))
                 .flatMap(topic ->
                         IntStream.range(0, topic.plan().partitions()).mapToObj(number -> new Part(topic, number)))
                 .toList();
@@ -116,6 +143,14 @@ record RestorePlan(
             }
             return part;
         });
+    }
+
+    void noteFindings(Consumer<String> notes) {
+        note(
+                notes,
+                topics,
+                TopicRestore::ranOutOfTime,
+                "the timeout is too short to read everything, so some objects were only listed; run `weirlog archive verify` for: ");
         note(notes, topics, TopicRestore::wasRebuilt, "a missing or damaged list of objects is rebuilt for: ");
         note(
                 notes,

@@ -1,5 +1,9 @@
 package io.weirlog.server.restore;
 
+import io.grpc.Deadline;
+import io.weirlog.common.ArchiveHead;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoreResponse;
@@ -7,8 +11,10 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,13 +26,19 @@ final class RestoreRun {
 
     private final BackupContext context;
     private final ClusterCalls calls;
+    private final Optional<Deadline> deadline;
     private final Consumer<RestoreResponse> responses;
 
     // The run's monitor guards these two and the responses.
     private final RestoreProgress.Builder progress = RestoreProgress.newBuilder();
     private long reportedNanos = System.nanoTime() - PROGRESS_NANOS;
 
-    RestoreRun(BackupContext context, ClusterCalls calls, Consumer<RestoreResponse> responses) {
+    RestoreRun(
+            BackupContext context,
+            ClusterCalls calls,
+            Optional<Deadline> deadline,
+            Consumer<RestoreResponse> responses) {
+        this.deadline = deadline;
         this.context = context;
         this.calls = calls;
         this.responses = responses;
@@ -39,7 +51,8 @@ final class RestoreRun {
         send(RestoreResponse.newBuilder().setOverview(plan.overview()));
         notes.forEach(this::note);
         if (request.getValidateOnly()) {
-            plan.examine(TopicRestore::inspect, this::note);
+            plan.examine(_ -> true, TopicRestore::inspect);
+            plan.noteFindings(this::note);
             rewindReaders(plan);
         } else {
             carryOut(plan);
@@ -65,15 +78,7 @@ final class RestoreRun {
                 plan.pending(),
                 topic -> topic.attempt(() -> topic.plan().preparation().ifPresent(calls::propose)));
         requireCheckpoint(plan);
-        plan.examine((topic, partition) -> topic.takeOver(partition, bytes -> advance(0, bytes)), this::note);
-        ClusterCalls.concurrently(plan.pending(), topic -> topic.attempt(topic::awaitLeaders));
-        // One copy at a time keeps a single block in the heap.
-        plan.pending()
-                .forEach(topic -> topic.attempt(() -> {
-                    topic.copy(bytes -> advance(0, bytes));
-                    topic.failIfDamaged();
-                    advance(1, 0);
-                }));
+        restoreRecords(plan);
         rewindReaders(plan);
         var image = context.newestImage();
         plan.pending().forEach(topic -> topic.skipIfFinished(image));
@@ -89,6 +94,32 @@ final class RestoreRun {
                 plan.source().backup().name());
     }
 
+    /// The copies come first, because they must be complete. The other topics are read for half of the remaining time
+    /// at most.
+    /// Otherwise a large backup would outlast the deadline of every repetition.
+    private void restoreRecords(RestorePlan plan) {
+        LongConsumer read = bytes -> advance(0, bytes);
+        plan.examine(TopicPlan::isCopied, (topic, partition) -> topic.prepareCopy(partition, read));
+        // One copy at a time keeps a single block in the heap.
+        plan.pending().forEach(topic -> topic.attempt(() -> topic.copy(read)));
+        var halfTime =
+                deadline.map(end -> end.offset(-end.timeRemaining(TimeUnit.NANOSECONDS) / 2, TimeUnit.NANOSECONDS));
+        plan.examine(
+                topic -> !topic.isCopied(),
+                (topic, partition) -> topic.takeOver(
+                        partition,
+                        read,
+                        () -> halfTime.filter(Deadline::isExpired).isEmpty()));
+        plan.noteFindings(this::note);
+        ClusterCalls.concurrently(
+                plan.pending(),
+                topic -> topic.attempt(() -> {
+                    topic.awaitLeaders();
+                    topic.failIfDamaged();
+                    advance(1, 0);
+                }));
+    }
+
     /// Marks the backup, and those from which its own topics were restored.
     private void markUse(RestorePlan plan) throws IOException {
         if (!plan.source().isOwn() && !plan.pending().isEmpty()) {
@@ -97,6 +128,14 @@ final class RestoreRun {
                         || folder.users().contains(plan.source().backup().name())) {
                     folder.markUsedBy(context.own().name());
                 }
+            }
+            if (plan.source().request().getTakeNewerHeads()) {
+                long newest = plan.pending().stream()
+                        .flatMap(topic -> topic.plan().source().archive().heads().values().stream())
+                        .mapToLong(ArchiveHead::version)
+                        .max()
+                        .orElse(0);
+                plan.source().backup().marks().put(context.own().name(), newest + 1);
             }
         }
     }
@@ -116,7 +155,8 @@ final class RestoreRun {
     }
 
     /// This cluster's sweep spares the objects of a checkpoint while that or an older one exists, and those of a
-    /// restored topic from its creation on. The two times must overlap (A4).
+    /// restored topic from its creation on. The two times must overlap (A4). Otherwise the new topic is deleted,
+    /// because a repetition would finish it.
     private void requireCheckpoint(RestorePlan plan) {
         var source = plan.source();
         if (!source.undeletes()
@@ -128,8 +168,11 @@ final class RestoreRun {
                 && Collections.disjoint(calls.retry(source.backup()::checkpoints), source.keys())) {
             plan.pending().stream()
                     .filter(topic -> topic.plan().existing().isEmpty())
-                    .forEach(topic ->
-                            topic.fail("its checkpoint has just expired: delete the topic, and choose a later time"));
+                    .forEach(topic -> topic.attempt(() -> {
+                        calls.propose(new MetadataCommand.DeleteTopic(
+                                ClusterCalls.requestId(), new TopicRef.ById(topic.id())));
+                        topic.fail("its checkpoint has just expired: choose a later time");
+                    }));
         }
     }
 

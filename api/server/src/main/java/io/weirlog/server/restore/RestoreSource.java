@@ -43,6 +43,9 @@ record RestoreSource(
         boolean own = cluster.archivePrefix().equals(Optional.of(backup.name()));
         validate(request, own, cluster);
         var keys = backup.checkpoints();
+        if (outlivesCheckpoint(backup, keys, cluster, request, own)) {
+            return find(backup, cluster, request.toBuilder().clearAt().build(), notes);
+        }
         if (own && !request.hasAt()) {
             return new RestoreSource(request, backup, true, keys, backup.newest(keys, notes), cluster, Map.of());
         }
@@ -56,13 +59,18 @@ record RestoreSource(
                     + " is gone, so the restore continues with the newest");
         }
         var chosen = choose(backup, candidates, at(request), notes);
+        var image = chosen.image();
+        // A lower level would not record which objects the topics share, and its sweeps would delete them.
+        if (image.state().has(Feature.RECORDED_RESTORES)) {
+            requireRecording(cluster);
+        }
         return new RestoreSource(
                 request,
                 backup,
                 own,
                 keys.subList(0, keys.indexOf(chosen.key()) + 1),
                 Optional.of(chosen),
-                chosen.image(),
+                image,
                 PartitionEnds.byPartition(chosen.body().getEnds().getLaggingList()));
     }
 
@@ -80,6 +88,21 @@ record RestoreSource(
                             + ": the next one is of " + keys.get(early.size()).time());
         }
         return chosen.orElseThrow(backup::withoutCheckpoint);
+    }
+
+    /// Returns whether the request continues an unfinished topic whose checkpoint is gone. The topic has its heads, and
+    /// may be all that keeps their objects. An earlier checkpoint of another cluster still serves for the readers.
+    private static boolean outlivesCheckpoint(
+            BackupFolder backup, List<CheckpointKey> keys, MetadataImage cluster, RestoreRequest request, boolean own) {
+        return at(request)
+                .map(Instant::toEpochMilli)
+                .flatMap(millis -> cluster.topic(targetName(request))
+                        .flatMap(topic -> origin(topic, backup, request))
+                        .filter(origin -> !origin.finished() && origin.checkpointMillis() <= millis)
+                        .filter(origin -> keys.stream()
+                                .noneMatch(key ->
+                                        key.millis() <= millis && (!own || key.millis() >= origin.checkpointMillis()))))
+                .isPresent();
     }
 
     private static Optional<Long> begunAt(BackupFolder backup, MetadataImage cluster, RestoreRequest request) {
@@ -129,10 +152,21 @@ record RestoreSource(
                 throw ProblemException.invalid("a restore cannot change " + key);
             }
         }
-        if (request.hasAt() || request.getConfigsCount() > 0 || request.getAcceptLoss() || request.getSkipReading()) {
-            FeatureGate.refusal(cluster.state().featureLevel(), Feature.RECORDED_RESTORES)
-                    .ifPresent(ClusterCalls::requireAccepted);
+        if (request.getTakeNewerHeads() && (own || request.hasAt())) {
+            throw ProblemException.invalid("newer heads need the backup of another cluster, and no time");
         }
+        if (request.hasAt()
+                || request.getConfigsCount() > 0
+                || request.getAcceptLoss()
+                || request.getSkipReading()
+                || request.getTakeNewerHeads()) {
+            requireRecording(cluster);
+        }
+    }
+
+    private static void requireRecording(MetadataImage cluster) {
+        FeatureGate.refusal(cluster.state().featureLevel(), Feature.RECORDED_RESTORES)
+                .ifPresent(ClusterCalls::requireAccepted);
     }
 
     boolean isWhole() {

@@ -5,7 +5,6 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchiveKey;
-import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -13,17 +12,16 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.MissingCause;
-import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoreState;
-import io.weirlog.v1.RestoredPartition;
 import io.weirlog.v1.RestoredTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
@@ -33,14 +31,15 @@ final class TopicRestore {
     private final BackupContext context;
     private final ClusterCalls calls;
     private final TopicPlan plan;
-    private final Map<Integer, RestoredPartition> partitions = new ConcurrentSkipListMap<>();
+    private final RestoredRanges partitions = new RestoredRanges();
 
     /// The objects to copy, by partition.
-    private final Map<Integer, List<ArchivedObject>> copies = new ConcurrentSkipListMap<>();
+    private final Map<Integer, PartitionCheck> copies = new ConcurrentSkipListMap<>();
 
     private volatile RestoreState state = RestoreState.RESTORE_STATE_PLANNED;
     private volatile String failure = "";
     private volatile boolean rebuilt;
+    private volatile boolean ranOutOfTime;
 
     TopicRestore(BackupContext context, ClusterCalls calls, TopicPlan plan) {
         this.context = context;
@@ -73,6 +72,10 @@ final class TopicRestore {
         return rebuilt;
     }
 
+    boolean ranOutOfTime() {
+        return ranOutOfTime;
+    }
+
     void fail(String why) {
         failure = why;
         state = RestoreState.RESTORE_STATE_FAILED;
@@ -102,30 +105,19 @@ final class TopicRestore {
     }
 
     boolean lacks(MissingCause cause) {
-        return partitions.values().stream()
-                .flatMap(one -> one.getMissingList().stream())
-                .anyMatch(range -> range.getCause() == cause);
+        return partitions.lacks(cause);
     }
 
     /// Returns the offsets at which a partition's restored records break off, as far as they are known.
     LongStream breaks(int partition) {
-        var gaps = partitions.getOrDefault(partition, RestoredPartition.getDefaultInstance()).getMissingList().stream()
-                .filter(range -> range.getCause() != MissingCause.MISSING_CAUSE_EXPIRED)
-                .mapToLong(MissingRange::getStartOffset);
         return LongStream.concat(
-                gaps,
+                partitions.gapStarts(partition),
                 plan.origin().stream().mapToLong(origin -> origin.end(partition).value()));
     }
 
     /// Moves a reader's offset into the restored range. Outside of it, the reader's reset policy might skip records.
     long clamp(int partition, long offset) {
-        var restored = partitions.getOrDefault(partition, RestoredPartition.getDefaultInstance());
-        long start = restored.getMissingList().stream()
-                .filter(range -> range.getCause() == MissingCause.MISSING_CAUSE_EXPIRED && !plan.isCopied())
-                .mapToLong(MissingRange::getEndOffset)
-                .findFirst()
-                .orElse(restored.getStartOffset());
-        return Math.clamp(offset, start, restored.getEndOffset());
+        return partitions.clamp(partition, offset, !plan.isCopied());
     }
 
     /// Compares a partition with the listing, for the plan.
@@ -135,26 +127,51 @@ final class TopicRestore {
 
     /// Checks a partition of the created topic, and gives it a manifest in its own folder. The source's cluster deletes
     /// a manifest soon after its next upload.
-    void takeOver(int partition, LongConsumer progress) {
-        calls.retry(() -> {
-            var head = head(plan.isCopied() ? plan.heads() : created().archive().heads(), partition);
-            var check = check(head);
-            boolean more = readsObjects();
-            while (more) {
-                more = calls.retry(() -> check.readNext(progress));
-            }
-            describe(partition, check);
-            if (plan.isCopied()) {
-                copies.put(partition, check.soundObjects(plan.acceptsLoss()));
-            } else if (!check.hasLosses() || plan.from().request().getAcceptLoss()) {
-                writeManifest(partition, head, check);
-            }
-            return check;
-        });
+    void takeOver(int partition, LongConsumer progress, BooleanSupplier hasTime) {
+        // The time for reading must not use up the patience for a refused commit.
+        var headsSeen = ConcurrentHashMap.<Long>newKeySet();
+        calls.retry(
+                () -> {
+                    var head = head(created().archive().heads(), partition);
+                    headsSeen.add(head.version());
+                    var check = check(head);
+                    if (readsObjects()) {
+                        read(check, progress, hasTime);
+                    }
+                    // Another restore may have finished the topic, whose heads then belong to its leaders.
+                    skipIfFinished(context.image());
+                    describe(partition, check);
+                    if (state != RestoreState.RESTORE_STATE_RESTORED_BEFORE
+                            && (!check.hasLosses() || plan.from().request().getAcceptLoss())) {
+                        writeManifest(partition, head, check);
+                    }
+                    return check;
+                },
+                headsSeen::size);
+    }
+
+    /// The copy validates each block itself, so the objects are read before it only to find all losses.
+    void prepareCopy(int partition, LongConsumer progress) {
+        var check = check(head(plan.heads(), partition));
+        if (readsObjects() || check.hasLosses()) {
+            read(check, progress, () -> true);
+        }
+        describe(partition, check);
+        copies.put(partition, check);
+    }
+
+    private void read(PartitionCheck check, LongConsumer progress, BooleanSupplier hasTime) {
+        boolean more = true;
+        while (more) {
+            more = calls.retry(() -> check.readNext(progress, hasTime));
+        }
+        if (!check.isRead()) {
+            ranOutOfTime = true;
+        }
     }
 
     private boolean readsObjects() {
-        return plan.isCopied() || !plan.from().request().getSkipReading();
+        return plan.isCopied() ? plan.acceptsLoss() : !plan.from().request().getSkipReading();
     }
 
     long bytesToRead() {
@@ -179,7 +196,6 @@ final class TopicRestore {
                 .filter(end -> end != PartitionEnds.UNKNOWN)
                 .map(Offset::new);
         partitions.put(
-                partition,
                 check.describe(partition, RetentionLimits.of(plan.configs()), writtenEnd, System.currentTimeMillis()));
         if (check.wasRebuilt()) {
             rebuilt = true;
@@ -194,10 +210,8 @@ final class TopicRestore {
                 && !check.wasRebuilt()) {
             return;
         }
-        var written = calls.retry(() -> check.repaired()
-                .write(kind -> new ArchiveKey(
-                                head.version(), ThreadLocalRandom.current().nextLong(), kind)
-                        .in(folder)));
+        var written = calls.retry(() -> check.writeRepaired(kind ->
+                new ArchiveKey(head.version(), ThreadLocalRandom.current().nextLong(), kind).in(folder)));
         var epoch = created().partitions().get(partition).leaderEpoch();
         calls.propose(new MetadataCommand.AlterArchive(
                 ClusterCalls.requestId(),
@@ -213,12 +227,13 @@ final class TopicRestore {
     /// Copies all partitions that it can, and then reports the first failure.
     void copy(LongConsumer progress) {
         var failures = new ArrayList<String>();
-        copies.forEach((partition, objects) -> {
+        if (!copies.isEmpty()) {
+            awaitLeaders();
+        }
+        copies.forEach((partition, check) -> {
+            var objects = check.soundObjects(plan.acceptsLoss());
             var head = head(plan.heads(), partition);
-            boolean stopsEarly = !plan.acceptsLoss()
-                    && !Objects.requireNonNull(partitions.get(partition))
-                            .getDamage()
-                            .isEmpty();
+            boolean stopsEarly = !plan.acceptsLoss() && check.hasLosses();
             if (head.end().equals(Offset.ZERO) || (stopsEarly && objects.isEmpty())) {
                 return;
             }
@@ -229,16 +244,21 @@ final class TopicRestore {
                                 partition,
                                 head.start(),
                                 stopsEarly ? objects.getLast().end() : head.end())
-                        .run(context.store(), objects, progress);
+                        .run(context.store(), objects, check::isDamaged, progress);
             } catch (ProblemException e) {
                 if (RestoreProblems.isTransient(e.problem())) {
                     throw e;
                 }
                 failures.add("partition " + partition + ": " + e.getMessage());
+                if (e.problem().getReason() == ErrorReason.ERROR_REASON_LOG_CORRUPT) {
+                    read(check, progress, () -> true);
+                    describe(partition, check);
+                }
             }
         });
         if (!failures.isEmpty()) {
             fail(BackupFolder.some(failures));
+            failIfDamaged();
         }
     }
 
@@ -274,9 +294,9 @@ final class TopicRestore {
                 .setState(state)
                 .setFailure(failure)
                 .setReplicationFactor(plan.replicationFactor());
-        if (state != RestoreState.RESTORE_STATE_FAILED) {
+        if (isPending() || state == RestoreState.RESTORE_STATE_RESTORED) {
             result.addAllPartitions(partitions.values());
-        } else if (lacks(MissingCause.MISSING_CAUSE_LOST)) {
+        } else if (state == RestoreState.RESTORE_STATE_FAILED && lacks(MissingCause.MISSING_CAUSE_LOST)) {
             partitions
                     .values()
                     .forEach(one -> result.addPartitions(one.toBuilder().clearDamage()));

@@ -144,7 +144,7 @@ class RestoreFaultsTest {
                     real.metadata(),
                     real.openings(),
                     real.services());
-            var run = new RestoreRun(context, new ClusterCalls(context, () -> false), _ -> {});
+            var run = new RestoreRun(context, new ClusterCalls(context, () -> false), Optional.empty(), _ -> {});
             var request = RestoreRequest.newBuilder().setBackup(backup.name()).build();
 
             var refusal = assertThrows(ProblemException.class, () -> run.run(request));
@@ -195,7 +195,12 @@ class RestoreFaultsTest {
     private static boolean finishes(BackupContext context, RestoreRequest request, int calls) {
         var left = new AtomicInteger(calls);
         try {
-            new RestoreRun(context, new ClusterCalls(context, () -> left.getAndDecrement() <= 0), _ -> {}).run(request);
+            new RestoreRun(
+                            context,
+                            new ClusterCalls(context, () -> left.getAndDecrement() <= 0),
+                            Optional.empty(),
+                            _ -> {})
+                    .run(request);
             return true;
         } catch (ProblemException e) {
             assertEquals(Status.Code.CANCELLED.value(), e.problem().getCode(), e::toString);
@@ -204,7 +209,7 @@ class RestoreFaultsTest {
     }
 
     /// Searches the parts of a node, because a client cannot end a call at a chosen step.
-    private static BackupContext contextOf(TestNode node) {
+    static BackupContext contextOf(TestNode node) {
         return contextOf(node.node, Collections.newSetFromMap(new IdentityHashMap<>()))
                 .findFirst()
                 .orElseThrow();
