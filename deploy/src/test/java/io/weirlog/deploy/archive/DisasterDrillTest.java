@@ -17,6 +17,7 @@ import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Records;
+import io.weirlog.deploy.Released;
 import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
@@ -69,6 +70,12 @@ class DisasterDrillTest {
         assertTrue(drill(Integer.getInteger("weirlog.drill.nodes", 1), List.of(), "has adopted the folder")
                 .announced()
                 .isPresent());
+    }
+
+    @Test
+    @Needs({Tool.SEAWEEDFS, Tool.RELEASED_VERSION})
+    void theAdoptionStopsAReleasedVersion() throws Exception {
+        drill(1, Released.V0_3_0.prefix(), "lacks this cluster's marker");
     }
 
     private Outage drill(int size, List<String> version, String refusal) throws Exception {
