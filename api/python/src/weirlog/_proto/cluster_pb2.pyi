@@ -66,6 +66,26 @@ class AlterReplicaDirectoriesResponse(_message.Message):
     results: _containers.RepeatedCompositeFieldContainer[DirectoryMoveResult]
     def __init__(self, results: _Optional[_Iterable[_Union[DirectoryMoveResult, _Mapping]]] = ...) -> None: ...
 
+class ArchiveLoss(_message.Message):
+    __slots__ = ["from_leader", "offsets", "partition", "problem"]
+    FROM_LEADER_FIELD_NUMBER: _ClassVar[int]
+    OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    from_leader: bool
+    offsets: ArchiveRange
+    partition: int
+    problem: str
+    def __init__(self, partition: _Optional[int] = ..., offsets: _Optional[_Union[ArchiveRange, _Mapping]] = ..., problem: _Optional[str] = ..., from_leader: bool = ...) -> None: ...
+
+class ArchiveRange(_message.Message):
+    __slots__ = ["end_offset", "start_offset"]
+    END_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    START_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    end_offset: int
+    start_offset: int
+    def __init__(self, start_offset: _Optional[int] = ..., end_offset: _Optional[int] = ...) -> None: ...
+
 class Broker(_message.Message):
     __slots__ = ["address", "broker_epoch", "broker_id", "console_url", "cordoned", "draining", "feature_level_max", "feature_level_min", "fenced", "internal_address", "led_partitions", "rack", "replicas", "version"]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -470,6 +490,32 @@ class PartitionLeader(_message.Message):
     partition: int
     def __init__(self, partition: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
+class RepairArchiveRequest(_message.Message):
+    __slots__ = ["give_up", "offsets", "partition", "request_id", "topic"]
+    GIVE_UP_FIELD_NUMBER: _ClassVar[int]
+    OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    give_up: ArchiveRange
+    offsets: _containers.RepeatedScalarFieldContainer[int]
+    partition: int
+    request_id: bytes
+    topic: str
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offsets: _Optional[_Iterable[int]] = ..., give_up: _Optional[_Union[ArchiveRange, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+
+class RepairArchiveResponse(_message.Message):
+    __slots__ = ["done", "losses", "problems", "request_id"]
+    DONE_FIELD_NUMBER: _ClassVar[int]
+    LOSSES_FIELD_NUMBER: _ClassVar[int]
+    PROBLEMS_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    done: bool
+    losses: _containers.RepeatedCompositeFieldContainer[ArchiveLoss]
+    problems: _containers.RepeatedScalarFieldContainer[str]
+    request_id: bytes
+    def __init__(self, request_id: _Optional[bytes] = ..., done: bool = ..., losses: _Optional[_Iterable[_Union[ArchiveLoss, _Mapping]]] = ..., problems: _Optional[_Iterable[str]] = ...) -> None: ...
+
 class ScrubDamage(_message.Message):
     __slots__ = ["base_offset", "index_only", "message", "next_offset", "partition"]
     BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -507,10 +553,12 @@ class ScrubTopicResponse(_message.Message):
     def __init__(self, request_id: _Optional[bytes] = ..., done: bool = ..., brokers: _Optional[_Iterable[_Union[BrokerScrub, _Mapping]]] = ..., silent_brokers: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class TopicArchiveStatus(_message.Message):
-    __slots__ = ["lag", "lag_bytes", "lag_records", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "topic"]
+    __slots__ = ["given_up_records", "lag", "lag_bytes", "lag_records", "losses", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "topic", "verification_age", "verification_problem"]
+    GIVEN_UP_RECORDS_FIELD_NUMBER: _ClassVar[int]
     LAG_BYTES_FIELD_NUMBER: _ClassVar[int]
     LAG_FIELD_NUMBER: _ClassVar[int]
     LAG_RECORDS_FIELD_NUMBER: _ClassVar[int]
+    LOSSES_FIELD_NUMBER: _ClassVar[int]
     OVERDUE_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
@@ -518,9 +566,13 @@ class TopicArchiveStatus(_message.Message):
     REPORTED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     SIZE_BYTES_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
+    VERIFICATION_AGE_FIELD_NUMBER: _ClassVar[int]
+    VERIFICATION_PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    given_up_records: int
     lag: _duration_pb2.Duration
     lag_bytes: int
     lag_records: int
+    losses: _containers.RepeatedCompositeFieldContainer[ArchiveLoss]
     overdue_partitions: int
     partition_count: int
     partitions: _containers.RepeatedCompositeFieldContainer[PartitionArchiveStatus]
@@ -528,7 +580,9 @@ class TopicArchiveStatus(_message.Message):
     reported_partitions: int
     size_bytes: int
     topic: str
-    def __init__(self, topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., reported_partitions: _Optional[int] = ..., lag_records: _Optional[int] = ..., lag_bytes: _Optional[int] = ..., lag: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., overdue_partitions: _Optional[int] = ..., problem: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[PartitionArchiveStatus, _Mapping]]] = ...) -> None: ...
+    verification_age: _duration_pb2.Duration
+    verification_problem: str
+    def __init__(self, topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., reported_partitions: _Optional[int] = ..., lag_records: _Optional[int] = ..., lag_bytes: _Optional[int] = ..., lag: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., overdue_partitions: _Optional[int] = ..., problem: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[PartitionArchiveStatus, _Mapping]]] = ..., losses: _Optional[_Iterable[_Union[ArchiveLoss, _Mapping]]] = ..., verification_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., verification_problem: _Optional[str] = ..., given_up_records: _Optional[int] = ...) -> None: ...
 
 class TopicLeaders(_message.Message):
     __slots__ = ["partitions", "topic", "topic_id"]
