@@ -132,13 +132,9 @@ class SelfServiceChangesTest {
             state = state.evolve(
                     new MetadataEvent.AccessChanged(new AccessEvent.TokenCreated(token(i, "u" + i, true))));
         }
-        var own = AccessChanges.alter(state, new MetadataCommand.AlterAccess(Commands.request(), ownToken(0, "ann")));
+        var own = AccessChanges.alter(state, ownToken(0, "ann"));
         assertEquals(RejectReason.ACCESS_LIMIT_REACHED, ((MetadataReply.Rejected) own.reply()).reason());
         var given = new AccessRequest.CreateToken(token(0, "ann", false));
-        assertEquals(
-                1,
-                AccessChanges.alter(state, new MetadataCommand.AlterAccess(Commands.request(), given))
-                        .events()
-                        .size());
+        assertEquals(1, AccessChanges.alter(state, given).events().size());
     }
 }
