@@ -56,7 +56,7 @@ final class ArchiveOracle {
         var position = cluster.metadata.length() - 1;
         if (cluster.metadata.wentBack(position - 1, position)) {
             needed.rollBack();
-            truths.forEach((id, truth) -> truth.rollBack(Optional.ofNullable(heads.get(id))));
+            truths.forEach((id, truth) -> truth.rollBack(Optional.ofNullable(heads.get(id)), store.ever));
         }
         truths.forEach((id, truth) -> {
             var head = Optional.ofNullable(heads.get(id));

@@ -1,5 +1,6 @@
 package io.weirlog.simulation;
 
+import io.weirlog.log.store.ObjectStore;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.log.archive.ArchivedObject;
 import io.weirlog.simulation.LogContent.Entry;
@@ -46,14 +47,17 @@ final class ArchiveTruth {
         return Math.max(Math.max(start(), lostStart), switches ? releasedEnd : 0);
     }
 
-    /// The metadata go back to an older head.
-    void rollBack(Optional<ArchiveHead> older) {
+    /// The metadata go back to an older head. Its records are read again, because the lost history may have switched
+    /// the archive off, or replaced a backup.
+    void rollBack(Optional<ArchiveHead> older, ObjectStore store) {
         lostStart = goneEnd();
         lostEnd = end();
         release(lostStart);
         head = older;
-        objects = List.of();
-        records.tailMap(end()).clear();
+        objects = older.map(known -> StoredHead.read(store, known).objects()).orElse(List.of());
+        records.tailMap(start()).clear();
+        objects.forEach(object -> StoredHead.forEachBatch(store, object,
+                (batch, _) -> LogContent.visit(batch, Math.max(start(), object.start().value()), end(), records::put)));
     }
 
     void release(long end) {

@@ -116,8 +116,9 @@ final class SimMetadata {
         return rollbackPosition < length() ? Optional.of(at(rollbackPosition - 1)) : Optional.empty();
     }
 
+    /// An era's id is the XOR of both halves. They share no bits, so it is unique and never 0, as a random one is.
     RequestId newRequest() {
-        return new RequestId(new UUID(42L + cluster.hashCode(), ++requests));
+        return new RequestId(new UUID((42L + cluster.hashCode()) << Integer.SIZE, ++requests));
     }
 
     void lossy(boolean isLossy) {
