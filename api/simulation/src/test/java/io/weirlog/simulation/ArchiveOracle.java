@@ -59,6 +59,10 @@ final class ArchiveOracle {
             truths.forEach((id, truth) -> truth.rollBack(Optional.ofNullable(heads.get(id)), store.ever));
         }
         truths.forEach((id, truth) -> {
+            if (id.topicId().equals(ClusterSim.TOPIC) && !isArchived(id)) {
+                // A topic without an archive cannot serve the uploads of a lost history either.
+                truth.release(truth.lostEnd);
+            }
             var head = Optional.ofNullable(heads.get(id));
             if (!head.equals(truth.head)) {
                 var before = truth.keys;

@@ -1,8 +1,8 @@
 package io.weirlog.simulation;
 
-import io.weirlog.log.store.ObjectStore;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.log.archive.ArchivedObject;
+import io.weirlog.log.store.ObjectStore;
 import io.weirlog.simulation.LogContent.Entry;
 import java.util.List;
 import java.util.NavigableMap;
@@ -56,8 +56,11 @@ final class ArchiveTruth {
         head = older;
         objects = older.map(known -> StoredHead.read(store, known).objects()).orElse(List.of());
         records.tailMap(start()).clear();
-        objects.forEach(object -> StoredHead.forEachBatch(store, object,
-                (batch, _) -> LogContent.visit(batch, Math.max(start(), object.start().value()), end(), records::put)));
+        objects.forEach(object -> StoredHead.forEachBatch(
+                store,
+                object,
+                (batch, _) ->
+                        LogContent.visit(batch, Math.max(start(), object.start().value()), end(), records::put)));
     }
 
     void release(long end) {

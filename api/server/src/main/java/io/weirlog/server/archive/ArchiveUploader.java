@@ -207,7 +207,11 @@ public final class ArchiveUploader {
         verification.ifPresent(machine -> one.machine().renew(machine.damagedBackupVersion()));
         return ports.leading(target)
                 .map(view -> LogFacts.of(
-                        view, head, target.compacted(), ports.clock().trustedMillis()))
+                        view,
+                        head,
+                        target.compacted(),
+                        image.isRecovering(),
+                        ports.clock().trustedMillis()))
                 .flatMap(facts -> one.machine().next(head, facts, now(image)).map(work -> new Due(work, facts)));
     }
 

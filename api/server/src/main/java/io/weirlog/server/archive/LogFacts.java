@@ -29,11 +29,18 @@ record LogFacts(
     record Backup(long logBytes, Offset droppedDeletesEnd, Optional<LeaderEpoch> firstEpoch) {}
 
     /// Reads no file.
-    static LogFacts of(PartitionView.Leading view, Optional<ArchiveHead> head, boolean compacted, long trustedMillis) {
+    static LogFacts of(
+            PartitionView.Leading view,
+            Optional<ArchiveHead> head,
+            boolean compacted,
+            boolean isRecovering,
+            long trustedMillis) {
         var log = view.log();
         var start = log.logStartOffset();
         var end = head.map(ArchiveHead::end).orElse(start);
         var stable = uploadLimit(view);
+        // The uploader may see that the archive is switched on before the log gets that config.
+        boolean awaitsFirstHead = isRecovering && !compacted && head.isEmpty() && start.isAfter(Offset.ZERO);
         return new LogFacts(
                 start,
                 stable,
@@ -41,7 +48,7 @@ record LogFacts(
                 view.epochStart(),
                 stable.isAfter(end) ? log.bytesFrom(end) - log.bytesFrom(stable) : 0,
                 head.isEmpty() || continues(log, head.get()),
-                log.tier().awaitsNewerHead(),
+                awaitsFirstHead || log.tier().awaitsNewerHead(),
                 compacted ? ArchiveRetention.NONE : ArchiveRetention.of(log, end, trustedMillis),
                 compacted
                         ? Optional.of(new Backup(

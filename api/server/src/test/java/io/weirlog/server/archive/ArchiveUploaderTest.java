@@ -9,16 +9,22 @@ import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.AbortedTransaction;
 import io.weirlog.log.CompactionMemory;
+import io.weirlog.log.LogTier;
 import io.weirlog.log.Markers;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.log.fault.FaultyStore;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.command.MetadataCommand;
+import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.record.TransactionMarker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ArchiveUploaderTest {
@@ -57,6 +63,22 @@ class ArchiveUploaderTest {
         scene.upload();
         assertEquals(40, scene.store.calls(FaultyStore.Call.PUT));
         assertEquals(0, scene.store.calls(FaultyStore.Call.GET) + scene.store.calls(FaultyStore.Call.LIST));
+    }
+
+    /// The log of this scene never gets new configs, as if its thread were behind the uploader's.
+    @Test
+    void anArchiveThatIsSwitchedOnInARecoveryAwaitsTheNewerHead() throws Exception {
+        var scene = UploadScene.of("remote.storage.enable=false");
+        scene.append("a", "b");
+        scene.log().deleteRecordsBefore(new Offset(1));
+        scene.apply(new MetadataCommand.FinalizeFeatureLevel(scene.request(), Feature.HISTORY.since()));
+        scene.apply(new MetadataCommand.AlterHistory(scene.request(), HistoryRequest.Open.forNewerHeads(1, 0)));
+        scene.apply(new MetadataCommand.AlterTopicConfigs(
+                scene.request(), new TopicRef.ByName("t"), Map.of("remote.storage.enable", "true"), Set.of()));
+        scene.pass(0);
+
+        assertEquals(Optional.empty(), scene.topic().archiveHead(0));
+        assertEquals(Optional.of(LogTier.NEWER_HEAD_AWAITED), scene.lag().failure());
     }
 
     @Test
