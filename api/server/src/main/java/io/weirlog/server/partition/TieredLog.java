@@ -29,6 +29,10 @@ import java.util.OptionalLong;
 ///
 /// @param epoch the partition's current one
 record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optional<ArchiveCache> cache) {
+    /// Each gap takes an entry in the cache, and a read starts over after a miss. So a read could never pass more gaps
+    /// than the cache holds.
+    private static final int GAPS_PER_READ_MAX = 16;
+
     /// The archive stays readable for its readers if the log has lost the records after it (A7).
     Offset readableStart() {
         var localStart = local.logStartOffset();
@@ -45,7 +49,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
 
     CommittedRead read(Offset wanted, int maxBytes, Offset watermark, IsolationLevel isolation) throws IOException {
         var from = wanted;
-        while (true) {
+        for (int gaps = 1; ; gaps++) {
             CommittedRead found;
             Optional<ArchiveHead> head;
             try {
@@ -76,7 +80,11 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             // Kafka's clients get past a gap only with the batch behind it (KAFKA-15388).
             from = read.slice().nextOffset();
             if (from.equals(upTo) && from.equals(head.get().end())) {
-                return new CommittedRead(finalGap(head.get()), stable, List.of());
+                return skipTo(from, head.get().lastEpoch().orElse(epoch), stable);
+            }
+            var lastEpoch = gaps < GAPS_PER_READ_MAX ? Optional.<LeaderEpoch>empty() : epochAt(from.plus(-1));
+            if (lastEpoch.isPresent()) {
+                return skipTo(from, lastEpoch.get(), stable);
             }
         }
     }
@@ -107,12 +115,11 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
         };
     }
 
-    /// No batch follows the last records of a partition if they were given up. An empty one takes readers to the end.
-    private ReadResult finalGap(ArchiveHead head) {
-        var last = head.end().plus(-1);
-        var batch =
-                EmptyBatch.of(last.value(), head.end().value(), head.lastEpoch().orElse(epoch));
-        return new ReadResult.Slice(LogSlice.ofCopy(batch, last, head.end()));
+    /// Returns an empty batch that takes readers to the end of a gap, if the read has no batch behind it.
+    private static CommittedRead skipTo(Offset end, LeaderEpoch lastEpoch, Offset stable) {
+        var last = end.plus(-1);
+        var batch = EmptyBatch.of(last.value(), end.value(), lastEpoch);
+        return new CommittedRead(new ReadResult.Slice(LogSlice.ofCopy(batch, last, end)), stable, List.of());
     }
 
     /// See [PartitionLog#endOffsetForEpoch]. The log forgets the epochs before its start.
