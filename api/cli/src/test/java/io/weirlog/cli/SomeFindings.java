@@ -72,7 +72,7 @@ final class SomeFindings {
         var room = new Vitals.Room("/data", 1, 100, 2, Map.of(topic, 9L), 0);
         return Stream.of(
                 new ClusterFinding.NoActiveController(),
-                new RecoveryFinding(Optional.empty(), List.of(BROKER), 1),
+                new RecoveryFinding(Optional.empty(), List.of(BROKER), 1, Optional.empty()),
                 new ClusterFinding.SilentControllers(List.of(1), 3),
                 new ClusterFinding.OutOfService(BROKER, Optional.empty(), 5),
                 new ClusterFinding.Silent(BROKER),

@@ -49,7 +49,8 @@ public final class Recoveries {
                         .toList(),
                 answer.getStoppedPartitionCount(),
                 expiring.toList(),
-                answer.getExpiringTopicCount());
+                answer.getExpiringTopicCount(),
+                Optional.of(answer.getResumeReason()).filter(reason -> !reason.isEmpty()));
     }
 
     /// Stops waiting for the brokers that are down. A broker that has only just failed stays awaited until its session
@@ -79,9 +80,19 @@ public final class Recoveries {
     /// Ends the recovery, which allows deletions again.
     ///
     /// @return false if none was open
-    /// @throws WeirlogException `INVALID_REQUEST` if a broker has not reported its logs, or a conflict is left
+    /// @throws WeirlogException `INVALID_REQUEST` if a broker has not reported its logs, a conflict is left, or the
+    ///     archive must be resumed first
     public boolean end() {
-        var request = EndRecoveryRequest.newBuilder().setRequestId(ToProto.newRequestId());
+        return end(false);
+    }
+
+    /// Ends the recovery as [#end()] does.
+    ///
+    /// @param skipResume ends it although readers may then skip the records that the lost history has archived
+    public boolean end(boolean skipResume) {
+        var request = EndRecoveryRequest.newBuilder()
+                .setRequestId(ToProto.newRequestId())
+                .setSkipResume(skipResume);
         return calls.call(RecoveryServiceGrpc.getEndRecoveryMethod(), request.build(), timeout)
                 .getChanged();
     }

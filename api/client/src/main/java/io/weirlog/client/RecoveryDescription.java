@@ -12,6 +12,7 @@ import java.util.SortedMap;
 /// @param cause empty if the cluster has never had a recovery
 /// @param stopped the partitions that have no leader because of the recovery, conflicts first
 /// @param expiring the topics whose retention or compaction resumes at the end, the shortest retention first
+/// @param resumeReason why the archive should be [resumed][Backups#resume] before the end; for people
 public record RecoveryDescription(
         boolean open,
         Optional<Cause> cause,
@@ -20,7 +21,8 @@ public record RecoveryDescription(
         List<Stopped> stopped,
         int stoppedCount,
         List<Expiring> expiring,
-        int expiringCount) {
+        int expiringCount,
+        Optional<String> resumeReason) {
 
     /// @param forced whether `metadata force-single` opened the recovery
     /// @param formerIndex the metadata index before the recovery

@@ -53,7 +53,12 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
                 call(RecoveryServiceGrpc.getContinueRecoveryMethod(), ContinueRecoveryRequest.getDefaultInstance());
             }
         } else if (status.getOpen() && caller.random().nextInt(4) == 0 && resumeArchive()) {
-            call(RecoveryServiceGrpc.getEndRecoveryMethod(), EndRecoveryRequest.getDefaultInstance());
+            // A reason that outlasts the resumption concerns records that no head can bring back.
+            call(
+                    RecoveryServiceGrpc.getEndRecoveryMethod(),
+                    EndRecoveryRequest.newBuilder()
+                            .setSkipResume(!status.getResumeReason().isEmpty())
+                            .build());
         }
         var image = MetadataImage.of(cluster.metadata.latest());
         if (cluster.isCalm() && image.history().hasHadRecovery() && !image.isRecovering()) {

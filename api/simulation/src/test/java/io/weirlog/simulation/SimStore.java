@@ -157,7 +157,7 @@ final class SimStore implements ObjectStore {
 
     /// A repeated claim or restore writes its mark again.
     private static boolean isMark(String key) {
-        return key.endsWith("/cluster") || key.contains("/restored-by/");
+        return key.endsWith("/cluster") || key.contains("/restored-by/") || key.contains("/restored-from/");
     }
 
     private interface Request<T> {

@@ -111,6 +111,11 @@ public final class RecoveryCommand {
 
     @Command(name = "end", description = "End the recovery. Retention and compaction delete records again.")
     static final class End extends ClientCommand {
+        @Option(
+                names = "--skip-resume",
+                description = "Do not wait for archive resume. Readers may skip the lost history's archived records.")
+        private boolean skipResume;
+
         @Mixin
         private final Confirmation confirmation = new Confirmation();
 
@@ -120,8 +125,9 @@ public final class RecoveryCommand {
                 var recovery = client.recoveries().describe();
                 var text = new RecoveryText(recovery);
                 if (recovery.open()) {
-                    if (text.isBlocked()) {
-                        throw new CommandFailed("the recovery cannot end yet. " + text.next());
+                    if (text.isBlocked() || (recovery.resumeReason().isPresent() && !skipResume)) {
+                        throw new CommandFailed(
+                                ("the recovery cannot end yet. " + text.next() + "\n" + text.archive()).strip());
                     }
                     confirmation.require(streams(), text.findings() + "\n\nEnd the recovery?", "changed");
                     // The metadata can go back again while the question waits.
@@ -129,7 +135,7 @@ public final class RecoveryCommand {
                         throw new CommandFailed("the recovery has changed meanwhile: see weirlog recovery status");
                     }
                 }
-                boolean changed = recovery.open() && client.recoveries().end();
+                boolean changed = recovery.open() && client.recoveries().end(skipResume);
                 print(
                         () -> changed ? "the recovery has ended" : "no recovery is open",
                         () -> Json.object("changed", new JsonPrimitive(changed)));

@@ -27,6 +27,7 @@ final class RecoveryJson {
         json.addProperty("stopped_partition_count", recovery.stoppedCount());
         json.add("expiring_topics", Json.array(recovery.expiring(), RecoveryJson::expiring));
         json.addProperty("expiring_topic_count", recovery.expiringCount());
+        recovery.resumeReason().ifPresent(reason -> json.addProperty("resume_reason", reason));
         var text = new RecoveryText(recovery);
         if (text.needsOperator()) {
             json.addProperty("next_command", text.next().command());

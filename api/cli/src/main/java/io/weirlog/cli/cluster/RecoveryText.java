@@ -37,7 +37,15 @@ record RecoveryText(RecoveryDescription recovery) {
     }
 
     String findings() {
-        return join("\n\n", headline(), found(), lost(), waiting(), conflicts(), recovery.open() ? ending() : "");
+        return join(
+                "\n\n",
+                headline(),
+                found(),
+                lost(),
+                waiting(),
+                conflicts(),
+                archive(),
+                recovery.open() ? ending() : "");
     }
 
     Step next() {
@@ -59,6 +67,9 @@ record RecoveryText(RecoveryDescription recovery) {
             return new Step(
                     "Start a broker that has the missing logs, or see how to go on without them",
                     command("weirlog explain partition", first.topic() + " " + first.partition(), ""));
+        }
+        if (recovery.resumeReason().isPresent()) {
+            return new Step("Take the archived records of the lost history", "weirlog archive resume --newer-heads");
         }
         return new Step("Repeat the lost changes, above all of retention and access. Then", "weirlog recovery end");
     }
@@ -122,6 +133,16 @@ record RecoveryText(RecoveryDescription recovery) {
                                 Quantities.orDash(log.startOffset()),
                                 Quantities.orDash(log.endOffset()))));
         return conflicts.isEmpty() ? "" : section("Conflicts", table.toString(), more(conflicts.size()));
+    }
+
+    String archive() {
+        return recovery.resumeReason()
+                .map(
+                        reason -> section(
+                                "Archive",
+                                reason + ".",
+                                "If archive resume cannot help, recovery end --skip-resume lets readers skip the lost history's records."))
+                .orElse("");
     }
 
     private String ending() {

@@ -33,6 +33,18 @@ class RecoveryCommandTest {
     }
 
     @Test
+    void theArchiveIsResumedBeforeTheEndUnlessThatIsSkipped() throws IOException {
+        var status = openedAt(1).setResumeReason("Writes are paused");
+        var shown = run("recovery status", status);
+        assertTrue(shown.lines().contains("  Writes are paused."), shown::toString);
+        assertTrue(shown.lines().getLast().endsWith("archive resume --newer-heads"), shown::toString);
+        var refused = run("recovery end --yes", status);
+        assertTrue(refused.code() == 1 && refused.err().contains("--skip-resume"), refused::toString);
+        assertEquals(0, run("recovery end --yes --skip-resume", status, status).code());
+        assertEquals(1, ends.get());
+    }
+
+    @Test
     void theNextStepTakesNoTopicForAnOption() throws IOException {
         assertEquals(List.of("--all-0"), parametersOfNextStep(StopReason.STOP_REASON_CONFLICT));
         assertEquals(List.of("--all", "0"), parametersOfNextStep(StopReason.STOP_REASON_NO_LOG));

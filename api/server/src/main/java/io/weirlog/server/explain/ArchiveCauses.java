@@ -65,10 +65,13 @@ public final class ArchiveCauses {
                 .map(broker ->
                         "Broker " + broker.getBrokerId() + " has a shorter archive.keep.ms than another one, whose "
                                 + Words.time(Duration.ofMillis(ProtoTimes.millis(broker.getLongerKeep()))) + " apply.");
+        var marks = snapshot.answers().reports().stream()
+                .flatMap(report -> report.vitals().archive().getForgottenMarksList().stream())
+                .distinct();
         return Stream.concat(
                         of(snapshot.answers()).stream()
                                 .map(finding -> ArchiveWords.of(finding).what()),
-                        keeps)
+                        Stream.concat(keeps, marks))
                 .toList();
     }
 

@@ -42,7 +42,7 @@ public final class Explanations {
                 .stream()
                 .filter(one -> !isToldByBroker(one))
                 .toList();
-        RecoveryFinding.of(snapshot.image()).ifPresent(findings::add);
+        RecoveryFinding.of(snapshot).ifPresent(findings::add);
         partitions.stream().filter(PartitionCauses::isUnserved).forEach(findings::add);
         findings.addAll(ClusterCauses.of(snapshot, now));
         findings.addAll(QuotaCauses.of(snapshot));

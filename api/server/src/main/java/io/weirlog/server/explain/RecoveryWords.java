@@ -30,7 +30,16 @@ public final class RecoveryWords {
                 Map.of());
     }
 
+    /// The advice for a [reason][RecoveryFinding#resumeReason] to resume the archive.
+    public static String resume(String reason) {
+        return reason + ": run `weirlog archive resume --newer-heads` once the partitions have leaders.";
+    }
+
     private static String remedy(RecoveryFinding finding) {
+        return finding.resumeReason().map(reason -> resume(reason) + " ").orElse("") + step(finding);
+    }
+
+    private static String step(RecoveryFinding finding) {
         if (!finding.waitingFor().isEmpty()) {
             return "Start " + Words.brokers(finding.waitingFor()) + ", or continue without the lost brokers.";
         }

@@ -18,6 +18,7 @@ import io.weirlog.server.archive.ArchiveVerifier;
 import io.weirlog.server.config.ArchiveConfig;
 import io.weirlog.server.restore.ArchiveFlush;
 import io.weirlog.server.restore.FolderOwnership;
+import io.weirlog.server.restore.MarkWatch;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.ArchiveRisk;
 import io.weirlog.server.status.UploadFlushes;
@@ -51,6 +52,7 @@ final class NodeArchive implements AutoCloseable {
     private final MeteredStore metered;
     private final FolderOwnership ownership;
     private final ObjectStore store;
+    private final MarkWatch marks;
     private final ScheduledExecutorService probes;
     private final List<ExecutorService> threads = new ArrayList<>();
     private final ScheduledExecutorService timer;
@@ -86,6 +88,7 @@ final class NodeArchive implements AutoCloseable {
                 config.checkpointInterval());
         store = new GuardedStore(
                 metered, marker, ownership::require, config.location() instanceof StoreLocation.Folder);
+        marks = new MarkWatch(store, ownership, metadata.feed()::image, config.verifyInterval());
         probes = owned(Timers.named("weirlog-archive-probe"));
         timer = owned(Timers.named("weirlog-archive"));
         uploads = pool("weirlog-upload-", config.uploadThreads());
@@ -168,6 +171,11 @@ final class NodeArchive implements AutoCloseable {
                 risk::tick);
         var _ = Scheduler.nowAndEvery(
                 Duration.ofMillis(settings.tickMillis()), timer, "archive-uploads", started::tick);
+        var _ = Scheduler.every(
+                config.checkpointInterval(),
+                owned(Timers.named("weirlog-archive-marks")),
+                "archive-marks",
+                marks::tick);
     }
 
     ArchiveReporter.Source status() {
@@ -177,6 +185,7 @@ final class NodeArchive implements AutoCloseable {
                 ownership::status,
                 uploading().uploader()::lags,
                 verifier.orElseThrow()::health,
+                marks::notices,
                 uploading().risk());
     }
 

@@ -136,7 +136,11 @@ final class StatusServices implements BrokerPart {
 
     private BrokerReporter reporter(BrokerContext broker, DataServices data, GroupServices groups, Quotas quotas) {
         var archive = broker.resources.opened(new ArchiveReporter(
-                broker.topics, broker.storage.archive().map(NodeArchive::status), downloads, broker.registry));
+                broker.topics,
+                broker.storage.archive().map(NodeArchive::status),
+                downloads,
+                broker.partitions,
+                broker.registry));
         return new BrokerReporter(
                 broker.topics,
                 broker.partitions,

@@ -53,7 +53,7 @@ final class Adoption {
         boolean isRepeated = image.state().archives().adopted().contains(backup.name())
                 && successors().equals(List.of(own))
                 && !ClusterMarker.exists(context.store(), backup.name());
-        var users = backup.users().stream()
+        var users = backup.marks().allUsers().stream()
                 .filter(user -> !image.state().archives().sweptPrefixes().contains(user))
                 .collect(Collectors.toCollection(ArrayList::new));
         if (!keys.isEmpty() || !image.state().archives().adopted().contains(backup.name())) {
@@ -98,7 +98,7 @@ final class Adoption {
 
     /// Removes the mark of one cluster that has restored from the backup.
     ReleaseBackupResponse release(String user) throws IOException {
-        var users = backup.users();
+        var users = backup.marks().allUsers();
         if (!users.contains(user)) {
             throw ProblemException.invalid(
                     "the backup " + backup.name() + " is not used by '" + ServerProblems.shortened(user) + "'"

@@ -107,8 +107,12 @@ public final class Checkpointer implements AutoCloseable {
         return upload(context, keys).key();
     }
 
-    private static Checkpoint upload(BackupContext context, List<CheckpointKey> keys) throws IOException {
+    private static Checkpoint upload(BackupContext context, List<CheckpointKey> listed) throws IOException {
         var backup = context.own();
+        // A listing from before a move names the checkpoints of another history.
+        var keys = listed.stream()
+                .filter(key -> key.text().startsWith(CheckpointKey.folder(backup.name())))
+                .toList();
         long intervalMillis = context.config().checkpointInterval().toMillis();
         var previous = backup.newest(keys, LOG::warn);
         var survey = new ReaderSurvey(

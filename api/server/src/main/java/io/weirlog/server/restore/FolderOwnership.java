@@ -1,12 +1,10 @@
 package io.weirlog.server.restore;
 
-import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.log.store.StoreException;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.HistoryPosition;
-import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.OwnerNotes;
@@ -16,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -210,56 +206,13 @@ public final class FolderOwnership {
             ports.marker().verify();
         }
         var keys = compared.equals(folder.name()) ? List.<CheckpointKey>of() : folder.checkpoints();
-        var newest = folder.newest(keys, LOG::warn);
-        Predicate<MetadataImage> containsLast =
-                keys.isEmpty() || newest.map(Checkpoint::key).equals(Optional.of(keys.getLast()))
-                        ? _ -> true
-                        : containsUnread(folder, keys.getLast());
-        var stored = newest.isPresent() ? newest.get().image() : MetadataImage.EMPTY;
-        Predicate<MetadataImage> containsAll = image -> continues(image, stored)
-                && containsLast.test(image)
-                && found.writers().stream()
-                        .flatMap(note -> note.position().stream())
-                        .allMatch(position -> found.isPast(position, image));
+        var containsAll = StoredHistory.containment(folder, keys, found);
         if (containsAll.test(ports.image().get())) {
             return false;
         }
         // This broker may only lag behind the writer.
         catchUp();
         return !containsAll.test(ports.image().get());
-    }
-
-    /// Judges a damaged checkpoint by the index in its key. Its writer had left a note of its era before.
-    private Predicate<MetadataImage> containsUnread(BackupFolder folder, CheckpointKey key) throws IOException {
-        var position = OwnerNotes.read(ports.store(), folder.name()).writers().stream()
-                .flatMap(note -> note.position().stream())
-                .max(Comparator.comparingLong(HistoryPosition::index))
-                .map(last -> new HistoryPosition(last.origin(), last.era(), Math.max(last.index(), key.index())));
-        return image -> key.index() <= image.index()
-                && position.map(at -> image.relationTo(at).isPast()).orElse(true);
-    }
-
-    /// Metadata below feature level 4 have no position. Their heads show another history even after the index has
-    /// caught up, because no upload is committed meanwhile.
-    private static boolean continues(MetadataImage image, MetadataImage stored) {
-        return stored.position()
-                .map(position -> image.relationTo(position).isPast())
-                .orElseGet(() -> stored.index() <= image.index()
-                        && stored.topics().stream().allMatch(topic -> knowsHeads(image, topic)));
-    }
-
-    private static boolean knowsHeads(MetadataImage image, TopicImage stored) {
-        var heads = stored.archive().heads();
-        return image.topic(stored.id())
-                .map(topic -> heads.entrySet().stream()
-                        .allMatch(head -> topic.archiveHead(head.getKey())
-                                .map(own -> follows(own, head.getValue()))
-                                .orElse(true)))
-                .orElseGet(() -> heads.isEmpty() || image.deletedTopics().contains(stored.id()));
-    }
-
-    private static boolean follows(ArchiveHead own, ArchiveHead stored) {
-        return own.version() > stored.version() || own.manifestKey().equals(stored.manifestKey());
     }
 
     private void lose(BackupFolder folder, String cause) {

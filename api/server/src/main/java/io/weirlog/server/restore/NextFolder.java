@@ -58,7 +58,7 @@ record NextFolder(BackupFolder old, MetadataImage image, String name) {
         ClusterMarker.put(store, name, old.clusterId());
         old.marks().put(name, versionsEnd);
         for (var backup : BackupFolder.all(store)) {
-            if (backup.users().contains(old.name())
+            if (backup.marks().has(old.name())
                     || image.state().archives().adopted().contains(backup.name())) {
                 backup.markUsedBy(name);
             }

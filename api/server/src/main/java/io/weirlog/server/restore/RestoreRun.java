@@ -95,8 +95,7 @@ final class RestoreRun {
     }
 
     /// The copies come first, because they must be complete. The other topics are read for half of the remaining time
-    /// at most.
-    /// Otherwise a large backup would outlast the deadline of every repetition.
+    /// at most. Otherwise a large backup would outlast the deadline of every repetition.
     private void restoreRecords(RestorePlan plan) {
         LongConsumer read = bytes -> advance(0, bytes);
         plan.examine(TopicPlan::isCopied, (topic, partition) -> topic.prepareCopy(partition, read));
@@ -125,7 +124,7 @@ final class RestoreRun {
         if (!plan.source().isOwn() && !plan.pending().isEmpty()) {
             for (var folder : BackupFolder.all(context.store())) {
                 if (folder.equals(plan.source().backup())
-                        || folder.users().contains(plan.source().backup().name())) {
+                        || folder.marks().has(plan.source().backup().name())) {
                     folder.markUsedBy(context.own().name());
                 }
             }

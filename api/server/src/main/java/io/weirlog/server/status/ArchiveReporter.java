@@ -7,6 +7,7 @@ import io.weirlog.internal.v1.ArchiveVitals;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.MeterSet;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.archive.ArchiveHealth;
@@ -42,6 +43,7 @@ public final class ArchiveReporter implements AutoCloseable {
     private final TopicLookup topics;
     private final Optional<Source> source;
     private final ReplicaDownloads downloads;
+    private final ReplicaManager partitions;
     private final MeterRegistry registry;
     private final MeterSet meters;
 
@@ -52,6 +54,7 @@ public final class ArchiveReporter implements AutoCloseable {
             Supplier<BrokerArchiveStatus> folder,
             Supplier<List<ArchiveLag>> lags,
             Supplier<List<ArchiveHealth>> health,
+            Supplier<List<String>> forgottenMarks,
             ArchiveRisk risk) {
         VerificationReport verification() {
             return new VerificationReport(config, health);
@@ -63,10 +66,15 @@ public final class ArchiveReporter implements AutoCloseable {
     }
 
     public ArchiveReporter(
-            TopicLookup topics, Optional<Source> source, ReplicaDownloads downloads, MeterRegistry registry) {
+            TopicLookup topics,
+            Optional<Source> source,
+            ReplicaDownloads downloads,
+            ReplicaManager partitions,
+            MeterRegistry registry) {
         this.topics = topics;
         this.source = source;
         this.downloads = downloads;
+        this.partitions = partitions;
         this.registry = registry;
         this.meters = new MeterSet(registry);
         meters.gauge(
@@ -135,7 +143,17 @@ public final class ArchiveReporter implements AutoCloseable {
                         .setDownloadRecords(missing.getMissingRecords())
                         .setDownloadProblem(missing.getProblem()))
                 .addAllTopics(source.map(this::ledTopics).orElse(List.of()))
+                .setAwaitsNewerHead(awaitsNewerHead())
+                .addAllForgottenMarks(
+                        source.map(archive -> archive.forgottenMarks().get()).orElse(List.of()))
                 .build();
+    }
+
+    private boolean awaitsNewerHead() {
+        return topics.image().isRecovering()
+                && partitions.hosted().views().stream()
+                        .flatMap(view -> BrokerReporter.log(view).stream())
+                        .anyMatch(log -> log.tier().awaitsNewerHead());
     }
 
     private BrokerArchiveStatus broker() {

@@ -134,6 +134,12 @@ public final class ClusterMarker {
                         StoreException.Kind.RETRIABLE, "the cluster has not claimed a folder in the store yet"));
     }
 
+    /// Whether the current metadata let the checkpoints and records of a folder expire.
+    boolean allowsExpiry(String folder) {
+        var now = image.get();
+        return !now.isRecovering() && now.state().archives().sweptPrefixes().contains(folder);
+    }
+
     /// Reads the marker, and fails unless it exists.
     public void verify() throws IOException {
         var folder = folder();

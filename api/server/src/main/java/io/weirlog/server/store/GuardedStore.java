@@ -35,6 +35,11 @@ public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner,
     @Override
     public void delete(String key) throws IOException {
         requireOwner();
+        if (UPLOAD.matcher(key).lookingAt() && !marker.allowsExpiry(key.substring(0, key.indexOf('/')))) {
+            // An expiry that began earlier would delete the other history's checkpoints.
+            throw new StoreException(
+                    StoreException.Kind.RETRIABLE, "the cluster has moved to another folder, or a recovery has opened");
+        }
         store.delete(key);
     }
 

@@ -31,7 +31,6 @@ import io.weirlog.metadata.image.History;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
 import io.weirlog.server.store.OwnerNotes;
-import io.weirlog.server.store.UseMarks;
 import io.weirlog.storage.v1.CheckpointRecord;
 import java.io.IOException;
 import java.time.Duration;
@@ -215,15 +214,6 @@ class FolderOwnershipTest {
     }
 
     @Test
-    void aMarkOfAnOlderVersionProtectsEverything() throws IOException {
-        var marks = new UseMarks(store, "own");
-        marks.put("first", 7);
-        store.put("own/restored-by/older", BODY);
-        assertEquals(Long.MAX_VALUE, marks.versionsEnd(List.of()));
-        assertEquals(7, marks.versionsEnd(List.of("older")));
-    }
-
-    @Test
     void anUpgradeAndAnAbsentBrokersForgottenEraRaiseNoAlarm() throws IOException {
         begin(3);
         broker(2, 1).ownership().check();
@@ -272,6 +262,26 @@ class FolderOwnershipTest {
         var late = CheckpointKey.of("own", state.index(), 0, 0).text();
         assertThrows(StoreException.class, () -> broker(1, 1).store().put(late, BODY));
         assertNotEquals(next.name(), NextFolder.of(old, copy).name(), "an older copy needs another folder");
+    }
+
+    @Test
+    void anExpiryThatBeganBeforeAMoveOrARecoveryDeletesNoCheckpoint() throws IOException {
+        begin(4);
+        apply(new ArchiveRequest.Adopt("old"));
+        var folders = List.of("own", "old", "new");
+        for (var name : folders) {
+            checkpoint(name);
+        }
+        var keys = folders.stream()
+                .map(name -> CheckpointKey.of(name, state.index(), 0, 0).text())
+                .toList();
+        var guarded = broker(1, 1).store();
+        ClusterMarker.put(store, "new", "own");
+        apply(new ArchiveRequest.Move("own", "new"));
+        keys.subList(0, 2).forEach(key -> assertThrows(StoreException.class, () -> guarded.delete(key)));
+        guarded.delete(keys.getLast());
+        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.Open(Optional.empty(), 0)));
+        assertThrows(StoreException.class, () -> guarded.delete(keys.getLast()));
     }
 
     @Test

@@ -50,7 +50,7 @@ final class ClusterHealth {
                     1,
                     "no active controller: the metadata cannot be changed");
         }
-        RecoveryFinding.of(snapshot.image())
+        RecoveryFinding.of(snapshot)
                 .ifPresent(open -> health.add(
                         HealthProblemKind.HEALTH_PROBLEM_KIND_RECOVERY_OPEN, 1, RecoveryWords.problem(open)));
         health.addLeaderless();

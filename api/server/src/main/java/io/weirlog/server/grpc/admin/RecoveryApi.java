@@ -4,10 +4,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataClient;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.image.PartitionReview;
+import io.weirlog.server.explain.RecoveryFinding;
+import io.weirlog.server.explain.RecoveryWords;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -50,7 +53,7 @@ public final class RecoveryApi {
     private CompletableFuture<DescribeRecoveryResponse> describe() {
         var image = topics.image();
         var status = RecoveryStatus.of(image);
-        var logs = status.conflicts().isEmpty()
+        var logs = status.conflicts().isEmpty() && !mayNeedResume(image)
                 ? CompletableFuture.completedFuture(new BrokerReports.Answers(List.of(), List.of()))
                 : reports.ask(image, status.conflicts());
         return logs.thenApply(answers -> new RecoveryMessages(image, status, answers).description());
@@ -94,12 +97,31 @@ public final class RecoveryApi {
     }
 
     private CompletableFuture<EndRecoveryResponse> end(EndRecoveryRequest request) {
-        boolean isOpen = topics.image().history().recovery().open();
-        return proposeIf(isOpen, request.getRequestId(), new HistoryRequest.End())
+        var image = topics.image();
+        boolean isOpen = image.history().recovery().open();
+        var checked = mayNeedResume(image) && !request.getSkipResume()
+                ? reports.ask(image, List.of()).thenAccept(this::requireResumed)
+                : CompletableFuture.<Void>completedFuture(null);
+        return checked.thenCompose(_ -> proposeIf(isOpen, request.getRequestId(), new HistoryRequest.End()))
                 .thenApply(index -> EndRecoveryResponse.newBuilder()
                         .setChanged(isOpen)
                         .setMetadataIndex(index)
                         .build());
+    }
+
+    private static boolean mayNeedResume(MetadataImage image) {
+        return image.isRecovering() && image.archivePrefix().isPresent();
+    }
+
+    private void requireResumed(BrokerReports.Answers answers) {
+        var reason = RecoveryFinding.resumeReason(topics.image(), answers);
+        if (reason.isPresent()) {
+            throw ProblemException.invalid("the recovery cannot end yet. " + RecoveryWords.resume(reason.get()));
+        }
+        if (!answers.silent().isEmpty()) {
+            throw ProblemException.invalid(
+                    "the brokers " + answers.silent() + " have not reported on their archive: try again");
+        }
     }
 
     /// Completes with the metadata index.

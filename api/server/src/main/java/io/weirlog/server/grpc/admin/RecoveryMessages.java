@@ -7,6 +7,7 @@ import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.explain.RecoveryFinding;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.ConflictingLog;
 import io.weirlog.v1.DescribeRecoveryResponse;
@@ -19,7 +20,7 @@ import java.util.List;
 
 /// Translates the status of a recovery for clients.
 ///
-/// @param answers with the logs of the conflicts
+/// @param answers with the logs of the conflicts, and the state of the archive
 record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReports.Answers answers) {
     private static final int LISTED_MAX = 1_000;
 
@@ -36,6 +37,7 @@ record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReport
                         ClusterApi.named(image, recovery.adopted().partitions(), LISTED_MAX))
                 .setFoundLogCount(recovery.adopted().logs())
                 .setExpiringTopicCount(status.expiring().size())
+                .setResumeReason(RecoveryFinding.resumeReason(image, answers).orElse(""))
                 .setMetadataIndex(image.index());
         if (image.history().hasHadRecovery()) {
             answer.setOpenTime(

@@ -1,0 +1,263 @@
+package io.weirlog.server.restore;
+
+import static io.weirlog.server.restore.RestoreScene.TIMEOUT;
+import static io.weirlog.server.restore.RestoreScene.assertRefused;
+import static io.weirlog.server.restore.RestoreScene.records;
+import static io.weirlog.server.restore.RestoreScene.restore;
+import static io.weirlog.server.restore.RestoreScene.write;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.metadata.command.HistoryRequest;
+import io.weirlog.metadata.image.Recovery;
+import io.weirlog.metadata.inspect.SoleVoter;
+import io.weirlog.server.fixture.HistoryProposal;
+import io.weirlog.server.fixture.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A cluster shares its folder with a later history of itself.
+@Tag("long")
+@Timeout(120)
+class LaterHistoryTest extends RivalScene {
+    LaterHistoryTest(@TempDir Path folder) throws IOException {
+        super(folder);
+    }
+
+    @Test
+    void aColdCopyWhoseManifestWasSweptContinuesWithTheNewerHeads() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        var records = archiveMore(BRIEFLY);
+        try (var copy = start("copy", BRIEFLY)) {
+            assertTakesNewerHead(copy, records);
+        }
+    }
+
+    @Test
+    void aSnapshotOfARunningNodeNoticesALaterHistoryWhoseCheckpointsAreDamaged() throws Exception {
+        archiveTen("x");
+        try (var old = start("old", A_DAY)) {
+            write(old.client(), "x", 0, 1);
+            scene.awaitBackup(old.client(), "x");
+            copy("old/metadata", "metadata");
+            write(old.client(), "x", 0, 1);
+            scene.awaitBackup(old.client(), "x");
+        }
+        for (var file : scene.files("/checkpoints/", "")) {
+            Files.write(file, new byte[1]);
+        }
+        putBackMetadata();
+        try (var copy = start("old", A_DAY)) {
+            awaitStopped(copy, "another history");
+        }
+    }
+
+    @Test
+    void aColdCopyThatKeepsItsOwnHeadRebuildsTheSweptManifest() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        archiveMore(BRIEFLY);
+        try (var copy = start("copy", BRIEFLY)) {
+            awaitStopped(copy, "another history");
+            copy.client().backups().resume(false, TIMEOUT);
+            write(copy.client(), "x", 0, 5);
+            scene.awaitBackup(copy.client(), "x");
+            assertEquals(15, records(copy.client(), "x").size());
+        }
+    }
+
+    @Test
+    void theUploadsOfTheLostHistoryAreReadableAfterForceSingle() throws Exception {
+        archiveTen("x");
+        copy("old/metadata", "metadata");
+        var checkpoints = scene.files("/checkpoints/", "");
+        var records = archiveMore(A_DAY);
+        // The lost history has ended before its first checkpoint.
+        for (var file : scene.files("/checkpoints/", "")) {
+            if (!checkpoints.contains(file)) {
+                Files.delete(file);
+            }
+        }
+        putBackMetadata();
+        SoleVoter.make(folder.resolve("old"), false);
+        try (var node = start("old", BRIEFLY)) {
+            await(() -> node.client()
+                    .admin()
+                    .describeTopic("x")
+                    .partitions()
+                    .getFirst()
+                    .highWatermark()
+                    .isPresent());
+            assertEndWaitsForResume(node, "may have records");
+            assertTakesNewerHead(node, records);
+        }
+    }
+
+    @Test
+    void theNewerHeadsNeedNoManifest() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        var records = archiveMore(A_DAY);
+        for (var file : scene.files("", ".manifest")) {
+            Files.delete(file);
+        }
+        try (var copy = start("copy", BRIEFLY)) {
+            assertTakesNewerHead(copy, records);
+        }
+    }
+
+    @Test
+    void aWriterWaitsForAnInterruptedResumptionAndLosesNothing() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        archiveMore(A_DAY);
+        try (var copy = start("copy", A_DAY);
+                var producer = copy.client().producer()) {
+            var client = copy.client();
+            awaitStopped(copy, "another history");
+            HistoryProposal.send(copy, internalPort, HistoryRequest.Open.forNewerHeads(1, System.currentTimeMillis()));
+            await(() ->
+                    client.admin().describeTopic("x").partitions().getFirst().leaderEpoch() > Recovery.EPOCH_MARGIN);
+            assertEquals(10, records(client, "x").size());
+            var sent = producer.send(ProducerRecord.of("x", "late", "value"));
+            assertThrows(TimeoutException.class, () -> sent.get(1, TimeUnit.SECONDS));
+            assertEndWaitsForResume(copy, "are paused");
+            assertEquals(1, client.backups().resume(true, TIMEOUT).getTakenCount());
+            sent.join();
+            assertEquals(31, records(client, "x").size());
+        }
+    }
+
+    @Test
+    void recordsThatWereDeletedAfterARecoveryStayDeleted() throws Exception {
+        archiveTen("x");
+        try (var node = start("old", A_DAY)) {
+            var client = node.client();
+            HistoryProposal.send(node, internalPort, HistoryRequest.Open.forNewerHeads(1, System.currentTimeMillis()));
+            awaitAccepted(() -> client.recoveries().end(true));
+            await(() -> {
+                client.admin().deleteRecords(Map.of(new PartitionRef("x", 0), 10L));
+                return records(client, "x").isEmpty();
+            });
+            assertEquals(0, client.backups().resume(true, TIMEOUT).getTakenCount());
+        }
+    }
+
+    @Test
+    void aStoppedClusterKeepsItsLocalCopiesUntilItMoves() throws Exception {
+        try (var old = start("old", A_DAY)) {
+            scene.backupOf(old.client());
+            old.create("x", 1, RestoreScene.TIERED);
+            scene.archive(old, "x", 10);
+        }
+        copy("old", "copy");
+        archiveMore(A_DAY);
+        try (var copy = start("copy", A_DAY);
+                var files = Files.walk(folder.resolve("copy/partitions"))) {
+            var segment = files.filter(file -> file.toString().endsWith("00.log"))
+                    .findAny()
+                    .orElseThrow();
+            awaitStopped(copy, "another history");
+            copy.client().admin().alterTopic("x", ONLY_IN_STORE, Set.of());
+            // The folder's owner meanwhile completes several uploads and checkpoints.
+            archiveMore(A_DAY);
+            assertTrue(Files.exists(segment));
+            copy.client().backups().resume(false, TIMEOUT);
+            await(() -> !Files.exists(segment));
+        }
+    }
+
+    @Test
+    void aLogThatBeginsAfterItsHeadKeepsTheRecoveryOpen() throws Exception {
+        archiveTen("x");
+        copy("old/metadata", "metadata");
+        try (var old = start("old", A_DAY)) {
+            scene.archive(old, "x", 20);
+            await(() -> Stream.of(Objects.requireNonNull(
+                            folder.resolve("old/partitions/x-0").toFile().list()))
+                    .filter(name -> name.endsWith(".log"))
+                    .allMatch(name -> name.endsWith("030.log")));
+        }
+        // The lost history leaves only its uploads, so the folder does not count as taken.
+        for (var part : List.of("/checkpoints/", "/owners/")) {
+            for (var file : scene.files(part, "")) {
+                Files.delete(file);
+            }
+        }
+        putBackMetadata();
+        SoleVoter.make(folder.resolve("old"), false);
+        try (var node = start("old", A_DAY)) {
+            assertEndWaitsForResume(node, "may have records");
+            assertFalse(status(node).getFolderTaken());
+            awaitAccepted(() -> node.client().backups().resume(true, TIMEOUT));
+            awaitAccepted(() -> node.client().recoveries().end());
+            assertEquals(30, records(node.client(), "x").size());
+        }
+    }
+
+    private void putBackMetadata() throws IOException {
+        Files.move(folder.resolve("old/metadata"), folder.resolve("lost"));
+        copy("metadata", "old/metadata");
+    }
+
+    private static void assertEndWaitsForResume(TestNode node, String reason) {
+        var recoveries = node.client().recoveries();
+        await(reason, () -> recoveries.describe().resumeReason().orElse("").contains(reason));
+        assertRefused("archive resume --newer-heads", recoveries::end);
+        assertTrue(health(node).contains(reason), () -> health(node));
+    }
+
+    private void assertTakesNewerHead(TestNode node, Set<String> records) throws IOException {
+        awaitStopped(node, "another history");
+        assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+        await(() -> records.equals(records(node.client(), "x")));
+        assertFalse(node.client().backups().resume(true, TIMEOUT).getNeeded());
+        write(node.client(), "x", 0, 1);
+        scene.awaitBackup(node.client(), "x");
+        awaitAccepted(() -> node.client().recoveries().end());
+        awaitSweep(node);
+        assertEquals(records.size() + 1, records(node.client(), "x").size());
+    }
+
+    @Test
+    void aCopyWithOtherRecordsLeavesTheLaterHistoryRestorable() throws Exception {
+        var backup = archiveTen("x");
+        copy("old", "copy");
+        var later = archiveMore(BRIEFLY);
+        var objects = scene.files(backup, "");
+        try (var copy = start("copy", BRIEFLY)) {
+            var client = copy.client();
+            write(client, "x", 0, 5);
+            awaitStopped(copy, "another history");
+            assertEquals(objects, scene.files(backup, ""));
+            var result = client.backups().resume(true, TIMEOUT);
+            assertEquals(List.of(1, 0), List.of(result.getHeadCount(), result.getTakenCount()));
+            scene.awaitBackup(client, "x");
+            awaitSweep(copy);
+
+            assertEquals(15, records(client, "x").size());
+            assertEquals(1, client.backups().planAdoption(backup, true).getWarningsCount());
+            assertEquals(
+                    List.of(), restore(client, topic(backup, "x").as("later")).problems());
+            assertEquals(later, records(client, "later"));
+        }
+    }
+}

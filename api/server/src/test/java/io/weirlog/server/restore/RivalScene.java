@@ -1,0 +1,125 @@
+package io.weirlog.server.restore;
+
+import static io.weirlog.server.restore.RestoreScene.records;
+import static io.weirlog.server.restore.RestoreScene.write;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.RestoreOptions;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.NodeSetup;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.FreePorts;
+import io.weirlog.v1.BrokerArchiveStatus;
+import io.weirlog.v1.CheckHealthRequest;
+import io.weirlog.v1.DescribeArchiveRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Starts and copies clusters of one node that share a store.
+abstract class RivalScene {
+    static final String BRIEFLY = "200";
+    static final String A_DAY = "86400000";
+    static final Map<String, String> ONLY_IN_STORE =
+            Map.of("remote.storage.enable", "true", "retention.ms", "-1", "local.retention.bytes", "0");
+
+    final Path folder;
+    final RestoreScene scene;
+
+    /// Of the node that started last.
+    int internalPort;
+
+    RivalScene(Path folder) throws IOException {
+        this.folder = folder;
+        this.scene = new RestoreScene(Files.createDirectory(folder.resolve("store")));
+    }
+
+    TestNode start(String name, String keepMillis) throws NodeStartException {
+        internalPort = FreePorts.next();
+        return scene.archiving(NodeSetup.in(folder.resolve(name)))
+                .with(ConfigKeys.INTERNAL_PORT, Integer.toString(internalPort))
+                .with(ConfigKeys.ARCHIVE_KEEP_MS, keepMillis)
+                .start();
+    }
+
+    /// Returns the name of the backup.
+    String archiveTen(String... topics) throws Exception {
+        try (var old = start("old", A_DAY)) {
+            var name = scene.backupOf(old.client()).name();
+            for (var topic : topics) {
+                old.create(topic, 1, ONLY_IN_STORE);
+                write(old.client(), topic, 0, 10);
+            }
+            scene.awaitBackup(old.client(), topics);
+            return name;
+        }
+    }
+
+    Set<String> archiveMore(String keepMillis) throws Exception {
+        var manifests = scene.files("", ".manifest");
+        try (var old = start("old", keepMillis)) {
+            write(old.client(), "x", 0, 20);
+            scene.awaitBackup(old.client(), "x");
+            await(
+                    "a sweep",
+                    () -> keepMillis.equals(A_DAY) || manifests.stream().noneMatch(Files::exists));
+            return records(old.client(), "x");
+        }
+    }
+
+    /// Waits until a sweep has seen all earlier changes.
+    void awaitSweep(TestNode node) throws IOException {
+        node.create("swept", 1, ONLY_IN_STORE);
+        var id = node.client().admin().describeTopic("swept").id().toString();
+        write(node.client(), "swept", 0, 1);
+        await("an upload", () -> !scene.files(id, ".manifest").isEmpty());
+        node.client().admin().deleteTopic("swept");
+        await("a sweep", () -> scene.files(id, "").isEmpty());
+    }
+
+    static void awaitStopped(TestNode node, String cause) {
+        await(cause, () -> status(node).getFolderTaken());
+        assertTrue(status(node).getProblem().contains(cause), status(node)::toString);
+    }
+
+    static BrokerArchiveStatus status(TestNode node) {
+        return node.cluster()
+                .describeArchive(DescribeArchiveRequest.getDefaultInstance())
+                .getBrokers(0);
+    }
+
+    static String health(TestNode node) {
+        return node.cluster()
+                .checkHealth(CheckHealthRequest.getDefaultInstance())
+                .toString();
+    }
+
+    static void awaitAccepted(Runnable call) {
+        await(() -> {
+            try {
+                call.run();
+                return true;
+            } catch (WeirlogException tooEarly) {
+                return false;
+            }
+        });
+    }
+
+    static RestoreOptions topic(String backup, String name) {
+        return new RestoreOptions(Optional.of(backup), Optional.of(name), Optional.empty(), true);
+    }
+
+    void copy(String from, String to) throws IOException {
+        try (var files = Files.walk(folder.resolve(from))) {
+            for (var file : files.toList()) {
+                Files.copy(file, folder.resolve(to).resolve(folder.resolve(from).relativize(file)));
+            }
+        }
+    }
+}
