@@ -79,9 +79,7 @@ final class DownloadedSegment implements AutoCloseable {
         if (!batch.crcIsValid()) {
             throw new IOException("the cached batch at offset " + batch.baseOffset() + " is damaged");
         }
-        var abort = ofProducer.stream()
-                .filter(one -> one.firstOffset() <= batch.baseOffset() && batch.baseOffset() <= one.lastOffset())
-                .findFirst();
+        var abort = LostMarkers.abortOf(batch, ofProducer);
         var bytes = known.resolved(batch, abort.isPresent());
         found.take(RecordBatch.of(bytes), abort);
         add(bytes);

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,6 +54,11 @@ public final class LogRepair {
                         view.segment(view.segmentIndexOf(from)).baseOffset(),
                         view.endOffset(view.segmentIndexOf(to - 1))))
                 : Optional.empty();
+    }
+
+    /// Returns where the records of an epoch end in this log.
+    public Offset endOf(LeaderEpoch epoch) {
+        return state.view().endOfEpoch(epoch).endOffset();
     }
 
     /// Begins to read the segments of a range. Their [marks][#damaged] follow what it finds.

@@ -53,6 +53,14 @@ final class LostMarkers {
         }
     }
 
+    static Optional<AbortedTransaction> abortOf(RecordBatch batch, List<AbortedTransaction> aborted) {
+        return aborted.stream()
+                .filter(one -> one.producerId() == batch.producerId()
+                        && one.firstOffset() <= batch.baseOffset()
+                        && batch.baseOffset() <= one.lastOffset())
+                .findFirst();
+    }
+
     private static boolean commits(TransactionMarker marker) {
         return marker.outcome() == TransactionMarker.Outcome.COMMIT;
     }

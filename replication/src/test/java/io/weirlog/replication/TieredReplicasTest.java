@@ -474,6 +474,33 @@ class TieredReplicasTest extends ThreeBrokers {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aLogThatIsDamagedAtItsOpeningGetsNoTransactionWithoutItsMarker() throws Exception {
+        write(ALL_BYTES);
+        var bytes = ByteBuffer.wrap(Files.readAllBytes(file(ONE, 12)));
+        bytes.putShort(BatchFormat.ATTRIBUTES_AT, (short) BatchFormat.TRANSACTIONAL_BIT);
+        RecordBatch.stampProducer(bytes, 0, 99, (short) 0, 0);
+        RecordBatch.stampCrc(bytes, 0);
+        controller().archive(0, END, 0);
+        ALL.forEach(this::stop);
+        Files.delete(file(ONE, 12).resolveSibling("clean-shutdown"));
+        damageFirstBatch(ONE, 12);
+        start(ONE);
+        var threads = Executors.newSingleThreadScheduledExecutor();
+        try (var cache = cacheOf(storeWith(bytes, 12, END), threads)) {
+            broker(ONE).readArchiveThrough(cache);
+            broker(ONE).backfillRoom().obey((_, _) -> false);
+
+            controller().restartWith(List.of(ONE));
+
+            assertEquals(new Offset(END), leading(ONE).log().lastStableOffset(new Offset(END)));
+            assertEquals(Offset.ZERO, leading(ONE).start());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
     private static ArchiveCache cacheOf(FaultyStore store, ScheduledExecutorService threads) {
         return new ArchiveCache(
                 store,

@@ -1,6 +1,7 @@
 package io.weirlog.replication.partition;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.MarkerSearch;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.RepairAnswer;
 import io.weirlog.log.RepairRequest;
@@ -9,13 +10,10 @@ import io.weirlog.log.cache.ArchivedLog;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.Optional;
 
 /// Supplies a repair with the archived batches that no replica has any more.
 record ArchiveSource(ArchivedLog log, OffsetRange offsets) {
-    private static final int ANSWER_BYTES = 1 << 20;
-
     /// Empty also for a formerly compacted log, because the archive does not say which deletes it lacks.
     static Optional<ArchiveSource> of(PartitionAssignment assignment, HostServices services) {
         return assignment
@@ -30,37 +28,12 @@ record ArchiveSource(ArchivedLog log, OffsetRange offsets) {
                                 new OffsetRange(head.start(), head.end()))));
     }
 
-    /// Returns whether a wanted batch is of a transaction whose marker does not follow closely in the same epoch. A
-    /// restore or an unclean election may have lost that marker. Fails as [ArchivedLog#read] does.
-    boolean mayLackMarker(RepairRequest request) throws IOException {
-        var open = new HashSet<Long>();
-        try (var slice =
-                log.read(request.range().from(), ANSWER_BYTES, offsets.to()).slice()) {
-            var bytes = ByteBuffer.allocate(slice.length());
-            slice.copyTo(bytes);
-            bytes.flip();
-            for (var at = 0; at < bytes.limit(); ) {
-                var batch = RecordBatch.at(bytes, at);
-                if (batch.leaderEpoch() != request.epoch().value()) {
-                    break;
-                }
-                if (batch.isControl()) {
-                    open.remove(batch.producerId());
-                } else if (batch.isTransactional()
-                        && batch.baseOffset() < request.range().to().value()) {
-                    open.add(batch.producerId());
-                }
-                at += batch.sizeBytes();
-            }
-        }
-        return !open.isEmpty();
-    }
-
     /// Answers like a replica, up to the end of the requested epoch: the damaged log may have an uncommitted tail
     /// beyond it. Fails as [ArchivedLog#read] does.
     RepairAnswer read(RepairRequest request) throws IOException {
         var wanted = request.range();
-        try (var slice = log.read(wanted.from(), ANSWER_BYTES, wanted.to()).slice()) {
+        try (var slice =
+                log.read(wanted.from(), MarkerSearch.READ_BYTES, wanted.to()).slice()) {
             if (slice.isEmpty()) {
                 throw new ArchiveReadException("the archive has a gap at offset " + wanted.from(), null);
             }

@@ -6,6 +6,7 @@ import io.weirlog.log.DamagedLogException;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.log.LogRepair;
 import io.weirlog.log.LogVerification;
+import io.weirlog.log.MarkerSearch;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.RepairAnswer;
@@ -53,6 +54,7 @@ final class RepairRound {
 
     private @Nullable LogVerification verification;
     private @Nullable SegmentRepair segment;
+    private @Nullable MarkerSearch markers;
     /// The segments before this offset have had their turn.
     private Offset position = Offset.ZERO;
 
@@ -195,10 +197,15 @@ final class RepairRound {
                 giveUp(lacking);
             } else if (!archive.get().offsets().contains(lacking.from())) {
                 giveUp(new OffsetRange(lacking.from(), archive.get().offsets().from()));
-            } else if (mayBeBackfilled(wanted) && archive.get().mayLackMarker(wanted)) {
+            } else if (!mayLackMarker(archive.get(), wanted)) {
+                takeArchived(archive.get().read(wanted), lacking);
+            } else if (isDeletionHarmless()) {
                 throw new IOException("the segment is to be downloaded again, with the outcomes of its transactions");
             } else {
-                takeArchived(archive.get().read(wanted), lacking);
+                // The log deletes its front up to here, and a backfill brings it back.
+                giveUp(OffsetRange.of(
+                        lacking.from().value(),
+                        Math.min(lacking.to().value(), assignment.archivedEnd().value())));
             }
         } catch (NotCachedException miss) {
             var _ = miss.download().watch(() -> onDisk(() -> fetchArchived(lacking, wanted)));
@@ -212,12 +219,21 @@ final class RepairRound {
         onDisk(this::fetch);
     }
 
-    /// A [Backfill] changes batches whose markers are lost, and their archived form would undo that (P3). An open log
-    /// deletes an archived segment that a round leaves damaged, and keeps its producers.
-    private boolean mayBeBackfilled(RepairRequest wanted) {
-        return options.isOpen()
-                && !position.isAfter(assignment.archivedEnd())
-                && assignment.leaderEpoch().isAfter(wanted.epoch());
+    /// An open log deletes an archived segment that a round leaves damaged, and keeps its producers.
+    private boolean isDeletionHarmless() {
+        return options.isOpen() && !position.isAfter(assignment.archivedEnd());
+    }
+
+    private boolean mayLackMarker(ArchiveSource archive, RepairRequest wanted) throws IOException {
+        if (markers == null || !markers.request().equals(wanted)) {
+            markers = new MarkerSearch(wanted);
+        }
+        var end = archive.offsets().to();
+        return markers.mayLackMarker(
+                archive.log(),
+                end,
+                !assignment.leaderEpoch().isAfter(wanted.epoch())
+                        || (!isDeletionHarmless() && log.endOf(wanted.epoch()).isAfter(end)));
     }
 
     private void takeArchived(RepairAnswer answer, OffsetRange lacking) throws IOException {

@@ -7,11 +7,14 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LocalRetention;
 import io.weirlog.log.LogConfig;
+import io.weirlog.log.MarkerSearch;
 import io.weirlog.log.Markers;
+import io.weirlog.log.OffsetRange;
 import io.weirlog.log.OwnerThread;
 import io.weirlog.log.PartitionIdentity;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
+import io.weirlog.log.RepairRequest;
 import io.weirlog.log.cache.ArchiveCache;
 import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.log.cache.NotCachedException;
@@ -89,14 +92,18 @@ class BackfillTest {
         log.tier().setHead(Optional.of(scene.head()));
     }
 
-    private void backfill() throws IOException {
-        var downloads = new ArrayDeque<Runnable>();
-        try (var cache = new ArchiveCache(
+    private ArchiveCache cache(Queue<Runnable> downloads) {
+        return new ArchiveCache(
                 scene.store,
                 new FaultyStorage(1),
                 Path.of("/cache"),
                 new CacheConfig(1 << 20, 1 << 20, 0, 100, 100, 30_000),
-                new ArchiveCache.Scheduling(downloads::add, TIMERS, () -> 0))) {
+                new ArchiveCache.Scheduling(downloads::add, TIMERS, () -> 0));
+    }
+
+    private void backfill() throws IOException {
+        var downloads = new ArrayDeque<Runnable>();
+        try (var cache = cache(downloads)) {
             var archive = cache.of(identity().id(), scene.epoch(), scene.head());
             while (log.tier().missingOffsets(scene.nowMillis) > 0) {
                 try (var segment =
@@ -230,6 +237,33 @@ class BackfillTest {
         try (var copy = replica()) {
             assertEquals("abc", committed(copy));
         }
+    }
+
+    @Test
+    void aRepairFindsMarkersInLaterObjectsAndEpochs() throws Exception {
+        var epoch = scene.epoch();
+        write("a", 1, true);
+        write("X", 2, true);
+        scene.restart();
+        write("b", 3, false);
+        end(1, TransactionMarker.Outcome.COMMIT);
+        // This transaction stays open, so the archive ends before the second marker.
+        write("Z", 4, true);
+        end(2, TransactionMarker.Outcome.ABORT);
+        upload();
+        var downloads = new ArrayDeque<Runnable>();
+        var lacks = new ArrayList<Boolean>();
+        try (var cache = cache(downloads)) {
+            var archive = cache.of(identity().id(), scene.epoch(), scene.head());
+            for (int offset = 0; offset < 2; offset++) {
+                var search = new MarkerSearch(new RepairRequest(OffsetRange.at(new Offset(offset)), epoch, false));
+                awaited(
+                        downloads,
+                        () -> lacks.add(
+                                search.mayLackMarker(archive, scene.head().end(), false)));
+            }
+        }
+        assertEquals(List.of(false, true), lacks);
     }
 
     @Test
