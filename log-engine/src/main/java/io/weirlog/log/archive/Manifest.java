@@ -41,6 +41,15 @@ public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> e
             return new OffsetRange(start, end);
         }
 
+        /// Returns the entries as retention counts them. A [Placeholder] expires like one object.
+        public List<Entry> retainedEntries(Source source) throws IOException {
+            return Placeholder.of(this).isEmpty()
+                    ? entries(source)
+                    : List.of(new Entry(
+                            new ArchivedObject(key, start, end, sizeBytes, 0, latestTimestampMillis),
+                            latestTimestampMillis));
+        }
+
         public List<Entry> entries(Source source) throws IOException {
             var content = source.read(key);
             if (content.entries.isEmpty() || !content.describeEntries(key).equals(this)) {

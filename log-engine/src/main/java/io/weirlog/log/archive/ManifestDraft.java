@@ -3,12 +3,10 @@ package io.weirlog.log.archive;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.common.TopicId;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +14,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -27,12 +23,8 @@ public final class ManifestDraft {
     private final ObjectStore store;
     private final Manifest.Source source;
     private final ArchiveHead head;
-    private final boolean compacted;
     private final long nowMillis;
-    private final Collection<TopicId> origins;
-    /// The head's manifest, unless it is lost.
-    private Optional<Manifest> stored = Optional.empty();
-
+    private final ManifestRebuild rebuild;
     private boolean isFrontPostponed;
 
     /// The unchanged pages and all other entries, each by its end.
@@ -46,14 +38,12 @@ public final class ManifestDraft {
 
     private final List<ArchivedObject> withoutEpochs = new ArrayList<>();
 
-    private ManifestDraft(
-            ObjectStore store, ArchiveHead head, boolean compacted, long nowMillis, Collection<TopicId> origins) {
-        this.origins = origins;
-        this.store = store;
+    private ManifestDraft(ManifestRebuild rebuild) {
+        this.rebuild = rebuild;
+        this.store = rebuild.store();
         this.source = Manifest.Source.of(store);
-        this.head = head;
-        this.compacted = compacted;
-        this.nowMillis = nowMillis;
+        this.head = rebuild.head();
+        this.nowMillis = rebuild.nowMillis();
     }
 
     /// Reads a head's manifest and pages, and rebuilds those that are missing or damaged.
@@ -61,92 +51,64 @@ public final class ManifestDraft {
     /// @param compacted whether the topic is. Its folder may hold several backups, which must not be mixed
     public static ManifestDraft open(ObjectStore store, ArchiveHead head, boolean compacted, long nowMillis)
             throws IOException {
-        return open(store, head, compacted, nowMillis, List.of());
+        return open(store, head, compacted, nowMillis, Provenance.UNKNOWN);
     }
 
-    /// @param origins the archive ids of the topics from which this one was restored
     public static ManifestDraft open(
-            ObjectStore store, ArchiveHead head, boolean compacted, long nowMillis, Collection<TopicId> origins)
+            ObjectStore store, ArchiveHead head, boolean compacted, long nowMillis, Provenance provenance)
             throws IOException {
-        var draft = new ManifestDraft(store, head, compacted, nowMillis, origins);
-        if (head.contents().isPresent()) {
-            draft.load(head.contents().get());
+        var problems = new ArrayList<String>();
+        var stored = head.contents().isEmpty()
+                ? Optional.of(Manifest.EMPTY)
+                : Loss.attempt(() -> Manifest.Source.of(store).read(head).from(head.start()), problems::add);
+        var draft = new ManifestDraft(new ManifestRebuild(store, head, stored, compacted, provenance, nowMillis));
+        if (stored.isPresent()) {
+            draft.load(stored.get());
+        } else {
+            draft.rebuild(
+                    new Loss(
+                            head.manifestKey().orElseThrow(),
+                            new OffsetRange(head.start(), head.end()),
+                            problems.getFirst()),
+                    true);
+            head.lastEpoch()
+                    .ifPresent(last -> draft.addEpoch(
+                            new Manifest.EpochStart(last, head.end().plus(-1))));
         }
         return draft;
     }
 
-    private void load(ArchiveHead.Contents contents) throws IOException {
-        var manifest = Loss.attempt(
-                () -> source.read(head).from(start()),
-                problems(contents.manifestKey(), new OffsetRange(start(), head.end())));
-        if (manifest.isEmpty()) {
-            rebuild(rebuilt.getLast(), contents.sizeBytes(), start().isBefore(contents.oldestEnd()));
-            withoutEpochs.addAll(new EpochSearch(store, objects(), this::addEpoch).run());
-            head.lastEpoch()
-                    .ifPresent(last ->
-                            addEpoch(new Manifest.EpochStart(last, head.end().plus(-1))));
-            return;
-        }
-        stored = manifest;
-        manifest.get().epochs().forEach(this::addEpoch);
-        manifest.get().entries().forEach(this::add);
-        for (var page : manifest.get().pages()) {
-            if (Loss.attempt(() -> page.entries(source), problems(page.key(), page.offsets()))
-                    .isPresent()) {
+    private void load(Manifest manifest) throws IOException {
+        manifest.epochs().forEach(this::addEpoch);
+        manifest.entries().forEach(this::add);
+        for (var page : manifest.pages()) {
+            var problems = new ArrayList<String>();
+            if (Loss.attempt(() -> page.entries(source), problems::add).isPresent()) {
                 pages.put(page.end(), page);
             } else {
-                rebuild(rebuilt.getLast(), page.sizeBytes(), !page.start().isBefore(start()));
+                rebuild(
+                        Loss.from(start(), page.key(), page.offsets(), problems.getFirst()),
+                        Placeholder.of(page).isPresent());
             }
         }
     }
 
-    private Consumer<String> problems(String key, OffsetRange offsets) {
-        return problem -> rebuilt.add(Loss.from(start(), key, offsets, problem));
-    }
-
-    /// Objects of another cluster or of another backup can cover the same offsets with other records. So the size of
-    /// what the lost part listed must confirm those.
-    ///
-    /// @param isSizeExact false if `sizeBytes` may include deleted objects
-    private void rebuild(Loss lost, long sizeBytes, boolean isSizeExact) throws IOException {
-        var search = new ObjectSearch(store, lost.key(), nowMillis);
-        boolean isFirst = lost.offsets().from().equals(start());
-        var candidates = candidates(search, lost);
-        var chain = ObjectChain.of(store, candidates, lost, isFirst, nowMillis);
-        if (chain.sizeBytes() < sizeBytes) {
-            var fuller =
-                    ObjectChain.of(store, AbandonedUploads.withoutCoveringGaps(candidates), lost, isFirst, nowMillis);
-            chain = fuller.sizeBytes() == sizeBytes ? fuller : chain;
-        }
-        if (!chain.holes().isEmpty()) {
-            search.widen(origins);
-            var wider = ObjectChain.of(store, candidates(search, lost), lost, isFirst, nowMillis);
-            chain = wider.sizeBytes() == sizeBytes ? wider : chain;
-        } else if (compacted && isSizeExact && chain.sizeBytes() != sizeBytes) {
-            chain = ObjectChain.ambiguous(lost, nowMillis);
-        }
+    private void rebuild(Loss lost, boolean lacksEpochs) throws IOException {
+        var chain = rebuild.of(lost);
+        rebuilt.add(lost);
         chain.entries().forEach(this::add);
         holes.addAll(chain.holes());
         contested.addAll(chain.contested());
-        contested.addAll(search.mayBeReplaced(chain.entries()));
+        if (lacksEpochs) {
+            var objects = chain.entries().stream().map(Manifest.Entry::object).toList();
+            withoutEpochs.addAll(new EpochSearch(store, objects, this::addEpoch).run());
+        }
     }
 
     private void add(Manifest.Entry entry) {
         if (entry.object().end().isAfter(start())) {
             entries.put(entry.object().end(), entry);
         }
-    }
-
-    private List<ObjectSearch.Candidate> candidates(ObjectSearch search, Loss lost) throws IOException {
-        return AbandonedUploads.withoutDiverged(store, search.candidates(), lost.offsets(), offset -> {
-            if (stored.isPresent()) {
-                return stored.get().epochAt(offset);
-            }
-            // An earlier manifest of a compacted topic may belong to another backup.
-            return offset.plus(1).equals(head.end())
-                    ? head.lastEpoch()
-                    : search.committedEpochAt(offset).filter(_ -> !compacted);
-        });
     }
 
     private void addEpoch(Manifest.EpochStart epoch) {
@@ -194,16 +156,43 @@ public final class ManifestDraft {
     ///
     /// @return false if the manifest itself is lost
     public boolean postpone(Loss hole) throws IOException {
-        for (var page : stored.map(Manifest::pages).orElse(List.of())) {
-            if (page.key().equals(hole.key())
-                    && rebuilt.removeIf(part -> part.key().equals(page.key()))) {
-                var _ = remove(page.offsets());
-                pages.put(page.end(), page);
-                holes.removeIf(one -> one.key().equals(page.key()));
-                isFrontPostponed |= !page.start().isAfter(start());
-            }
+        var page = rebuild.pageOf(hole).orElse(null);
+        if (page != null && rebuilt.removeIf(part -> part.offsets().overlaps(page.offsets()))) {
+            listAsLost(page);
+            isFrontPostponed |= !page.start().isAfter(start());
         }
-        return stored.isPresent();
+        return page != null;
+    }
+
+    /// Returns whether the manifest already has a [Placeholder] for exactly this hole.
+    public boolean isIsolated(Loss hole) {
+        return rebuild.pageOf(hole).flatMap(Placeholder::of).isPresent()
+                && rebuilt.stream().anyMatch(part -> part.offsets().equals(hole.offsets()));
+    }
+
+    /// Lists a [Placeholder] for a hole or an unread object. Uploads and the readers of other offsets can then go on,
+    /// and nothing is given up.
+    public void isolate(Loss hole) throws IOException {
+        var part = rebuilt.stream()
+                .filter(one -> one.offsets().overlaps(hole.offsets()))
+                .findFirst()
+                .orElseThrow();
+        var from = part.offsets().from();
+        var to = part.offsets().to();
+        var _ = remove(hole.offsets());
+        long otherBytes = entries.subMap(from, false, to, true).values().stream()
+                .mapToLong(entry -> entry.object().sizeBytes())
+                .sum();
+        otherBytes += pages.subMap(from, false, to, true).values().stream()
+                .mapToLong(Manifest.Page::sizeBytes)
+                .sum();
+        listAsLost(rebuild.placeholder(part, hole.offsets(), otherBytes));
+    }
+
+    private void listAsLost(Manifest.Page page) throws IOException {
+        var _ = remove(page.offsets());
+        pages.put(page.end(), page);
+        holes.removeIf(one -> one.offsets().overlaps(page.offsets()));
     }
 
     /// Turns the objects with any of these offsets into gaps, which a cluster can read from feature level 4 on.
@@ -243,23 +232,7 @@ public final class ManifestDraft {
     /// @param damaged each begins and ends with a block, or with the object
     public void giveUpBlocks(ArchivedObject object, List<OffsetRange> damaged, Function<ArchiveKey.Kind, String> newKey)
             throws IOException {
-        var borders = new TreeSet<>(List.of(object.start(), object.end()));
-        damaged.forEach(range -> borders.addAll(List.of(range.from(), range.to())));
-        // Blocks of deleted records are not copied, because no check has read them.
-        ObjectReader.open(store, object).footer().blocks().stream()
-                .map(ObjectFooter.Block::end)
-                .filter(end -> !end.isAfter(start()))
-                .forEach(borders::add);
-        var parts = new ArrayList<ArchivedObject>();
-        var from = borders.removeFirst();
-        for (var to : borders) {
-            var part = new OffsetRange(from, to);
-            parts.add(
-                    damaged.contains(part) || !to.isAfter(start())
-                            ? ArchivedObject.gap(part)
-                            : ObjectCopy.put(store, object, part, newKey.apply(ArchiveKey.Kind.RECORDS)));
-            from = to;
-        }
+        var parts = ObjectCopy.putSoundBlocks(store, object, damaged, start(), newKey);
         long millis = remove(object.offsets()).getLast().timeMillis(nowMillis);
         parts.forEach(part -> add(new Manifest.Entry(part, millis)));
     }
@@ -290,45 +263,10 @@ public final class ManifestDraft {
                     ObjectCopy.put(store, entry.object(), newKey.apply(ArchiveKey.Kind.RECORDS)),
                     entry.uploadedMillis()));
         }
-        var manifest = pack(newKey);
-        var contents = describe(
-                put(newKey.apply(ArchiveKey.Kind.MANIFEST), manifest),
-                manifest,
-                head.contents().get());
-        return new ArchiveHead(
-                start(), head.end(), head.lastEpoch(), head.version(), Optional.of(contents), head.backlogEnd());
-    }
-
-    private ArchiveHead.Contents describe(String key, Manifest manifest, ArchiveHead.Contents former)
-            throws IOException {
-        if (isFrontPostponed) {
-            long sizeBytes = former.sizeBytes()
-                    + manifest.sizeBytes()
-                    - stored.orElseThrow().sizeBytes();
-            return new ArchiveHead.Contents(
-                    key,
-                    sizeBytes,
-                    former.writtenMillis(),
-                    former.oldestEnd(),
-                    former.oldestBytes(),
-                    former.oldestMillis());
-        }
-        var first = manifest.pages().isEmpty()
-                ? manifest.entries()
-                : manifest.pages().getFirst().entries(source);
-        var deleted = first.stream()
-                .map(Manifest.Entry::object)
-                .takeWhile(object -> !object.end().isAfter(start()))
-                .toList();
-        var oldest = first.get(deleted.size());
-        return new ArchiveHead.Contents(
-                key,
-                manifest.sizeBytes()
-                        - deleted.stream().mapToLong(ArchivedObject::sizeBytes).sum(),
-                former.writtenMillis(),
-                oldest.object().end(),
-                oldest.object().sizeBytes(),
-                oldest.timeMillis(nowMillis));
+        var writer = new ManifestWriter(store, head, newKey, nowMillis);
+        return writer.write(
+                writer.pack(pages, entries.values(), epochStarts),
+                rebuild.stored().filter(_ -> isFrontPostponed));
     }
 
     /// The store may have hidden an object during the rebuild. Without its epochs, readers would be told of a
@@ -339,31 +277,5 @@ public final class ManifestDraft {
                 throw new DamagedObjectException(object.key(), "its leader epochs cannot be read");
             }
         }
-    }
-
-    /// Only the entries after the last page can stay in the manifest itself.
-    private Manifest pack(Function<ArchiveKey.Kind, String> newKey) throws IOException {
-        var packed = new TreeMap<>(pages);
-        var run = new ArrayList<Manifest.Entry>();
-        for (var entry : entries.values()) {
-            run.add(entry);
-            var end = entry.object().end();
-            var next = pages.higherEntry(end);
-            if (run.size() == Manifest.PAGE_ENTRIES
-                    || (next != null && next.getValue().start().equals(end))) {
-                var page = new Manifest(List.of(), run, List.of());
-                packed.put(end, page.describeEntries(put(newKey.apply(ArchiveKey.Kind.PAGE), page)));
-                run.clear();
-            }
-        }
-        var epochs = epochStarts.entrySet().stream()
-                .map(one -> new Manifest.EpochStart(one.getKey(), one.getValue()))
-                .toList();
-        return new Manifest(List.copyOf(packed.values()), run, epochs);
-    }
-
-    private String put(String key, Manifest content) throws IOException {
-        store.put(key, ObjectStore.Body.of(ManifestCodec.encode(content)));
-        return key;
     }
 }

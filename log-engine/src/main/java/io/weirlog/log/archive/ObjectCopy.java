@@ -1,11 +1,15 @@
 package io.weirlog.log.archive;
 
+import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Function;
 
 /// The bytes of a stored object, validated and held in memory one block at a time.
 final class ObjectCopy extends InputStream {
@@ -43,6 +47,34 @@ final class ObjectCopy extends InputStream {
                         part.from(), part.to(), blocks, reader.footer().abortedBetween(part.from(), part.to()));
         store.put(key, new ObjectStore.Body(footer.objectBytes(), () -> new ObjectCopy(reader, blocks, footer)));
         return footer.describe(key);
+    }
+
+    /// Stores the sound blocks after `start` as new objects, and returns them with gaps for the other blocks.
+    static List<ArchivedObject> putSoundBlocks(
+            ObjectStore store,
+            ArchivedObject object,
+            List<OffsetRange> damaged,
+            Offset start,
+            Function<ArchiveKey.Kind, String> newKey)
+            throws IOException {
+        var borders = new TreeSet<>(List.of(object.start(), object.end()));
+        damaged.forEach(range -> borders.addAll(List.of(range.from(), range.to())));
+        // Blocks of deleted records are not copied, because no check has read them.
+        ObjectReader.open(store, object).footer().blocks().stream()
+                .map(ObjectFooter.Block::end)
+                .filter(end -> !end.isAfter(start))
+                .forEach(borders::add);
+        var parts = new ArrayList<ArchivedObject>();
+        var from = borders.removeFirst();
+        for (var to : borders) {
+            var part = new OffsetRange(from, to);
+            parts.add(
+                    damaged.contains(part) || !to.isAfter(start)
+                            ? ArchivedObject.gap(part)
+                            : put(store, object, part, newKey.apply(ArchiveKey.Kind.RECORDS)));
+            from = to;
+        }
+        return parts;
     }
 
     @Override

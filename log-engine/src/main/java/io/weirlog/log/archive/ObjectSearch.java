@@ -106,7 +106,7 @@ final class ObjectSearch {
 
     /// Returns the epoch of an offset if an earlier manifest proves it.
     Optional<LeaderEpoch> committedEpochAt(Offset offset) {
-        return predecessor.epochAt(offset).filter(_ -> offset.isBefore(committedEnd));
+        return Placeholder.provenEpochAt(predecessor, offset).filter(_ -> offset.isBefore(committedEnd));
     }
 
     private void search(String searched, long latest) throws IOException {

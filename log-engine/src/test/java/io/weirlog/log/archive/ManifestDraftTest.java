@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
 import io.weirlog.log.fault.FaultyStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ManifestDraftTest {
@@ -122,6 +124,24 @@ class ManifestDraftTest {
         archive.folder = "restored/topics/t/0/";
         archive.version = 1;
         assertEquals(archive.objects, written(open(archive.commitAndLoseManifest())));
+    }
+
+    private ManifestDraft restoredUpTo(long end) throws IOException {
+        var restore = new Provenance.Restore(archive.folder, new Offset(end));
+        archive.folder = "restored/topics/t/0/";
+        var provenance = new Provenance(List.of(), Optional.of(restore), _ -> Optional.empty());
+        return ManifestDraft.open(store, archive.commitAndLoseManifest(), false, 0, provenance);
+    }
+
+    @Test
+    void aLostObjectOfTheFormerClusterIsTheOnlyHole() throws Exception {
+        store.delete(archive.objects.get(4).key());
+        assertEquals(List.of(OffsetRange.of(4, 5)), holes(restoredUpTo(8)));
+    }
+
+    @Test
+    void theFormerClustersUploadsAfterTheRestoreFillNoHole() throws Exception {
+        assertEquals(List.of(OffsetRange.of(6, 8)), holes(restoredUpTo(6)));
     }
 
     @Test

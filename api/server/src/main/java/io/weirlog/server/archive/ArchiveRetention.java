@@ -44,7 +44,7 @@ record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMil
         var pages = listed.pages();
         long sizeBytes = listed.sizeBytes();
         for (int i = 0; i <= pages.size(); i++) {
-            for (var entry : i < pages.size() ? pages.get(i).entries(source) : listed.entries()) {
+            for (var entry : i < pages.size() ? pages.get(i).retainedEntries(source) : listed.entries()) {
                 long laterBytes = sizeBytes - entry.object().sizeBytes();
                 if (entry.object().end().isAfter(start) && !expires(entry.timeMillis(wallMillis), laterBytes)) {
                     return Optional.of(new Kept(entry, sizeBytes));

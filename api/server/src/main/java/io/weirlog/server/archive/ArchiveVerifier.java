@@ -167,7 +167,7 @@ public final class ArchiveVerifier {
             if (one == null || !one.machine().isDue(nowMillis(), watchedIndex)) {
                 continue;
             }
-            var task = one.machine().start();
+            var task = one.machine().start(nowMillis());
             if (setup.ownsFolder().getAsBoolean()) {
                 rounds++;
                 workers.execute(() -> run(one, task));

@@ -2,16 +2,14 @@ package io.weirlog.server.archive;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.ArchiveKey;
+import io.weirlog.log.archive.Provenance;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.replication.partition.PartitionView;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -57,8 +55,8 @@ record ArchivedReplica(
         return ArchiveKey.partitionFolder(prefix, topic.archive().id(), partition.partition());
     }
 
-    List<TopicId> origins() {
-        return topic.archive().origin().map(TopicOrigin::folders).orElse(List.of());
+    Provenance provenance(ArchiveUploader.Ports ports) {
+        return Provenances.of(topic, partition.partition(), log(ports));
     }
 
     /// Returns the log if its records before the head's end are those of the archive (A5).

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a replica delete archived records only after this broker has just read the manifest and the footers of their
-/// objects (A9). The metadata may be older than the store, and the store may have lost an object since its upload.
+/// Lets a replica delete archived records only after this broker has read and validated their objects (A9). The
+/// metadata may be older than the store, and the store may have lost or damaged an object since its upload.
 final class LocalCopyGuard implements ArchiveGuard {
     static final int CHECKS_MAX = 4;
 
@@ -28,6 +28,9 @@ final class LocalCopyGuard implements ArchiveGuard {
 
     /// The replica is woken at once, so this only has to outlast a busy disk.
     private static final long VALID_MILLIS = 10_000;
+
+    /// A check reads about so many full objects. Other partitions then get a turn, and a failure repeats no more.
+    private static final int STEP_OBJECTS = 16;
 
     private record Question(OffsetRange offsets, Runnable confirmed) {}
 
@@ -48,6 +51,10 @@ final class LocalCopyGuard implements ArchiveGuard {
     private final SequencedMap<TopicPartition, Integer> waitingWithFailures = new LinkedHashMap<>();
     private final Map<TopicPartition, Delay> delayed = new LinkedHashMap<>();
     private final Map<TopicPartition, String> storeFailures = new HashMap<>();
+
+    /// The offsets whose blocks were read for an open question. Its later checks read only their footers.
+    private final Map<TopicPartition, OffsetRange> validated = new HashMap<>();
+
     private int checks;
 
     LocalCopyGuard(
@@ -72,7 +79,7 @@ final class LocalCopyGuard implements ArchiveGuard {
         if (!end.isBefore(wanted.to())) {
             return wanted.to();
         }
-        owner.execute(() -> ask(id, new Question(wanted, confirmed)));
+        owner.execute(() -> ask(id, new Question(wanted, confirmed), end));
         return end;
     }
 
@@ -81,7 +88,10 @@ final class LocalCopyGuard implements ArchiveGuard {
                 && setup.ownsFolder().getAsBoolean();
     }
 
-    private void ask(TopicPartition id, Question question) {
+    private void ask(TopicPartition id, Question question, Offset confirmedEnd) {
+        if (confirmedEnd.isAfter(question.offsets().from())) {
+            validated.putIfAbsent(id, new OffsetRange(question.offsets().from(), confirmedEnd));
+        }
         if (questions.put(id, question) == null) {
             waitingWithFailures.put(id, 0);
             startChecks();
@@ -116,28 +126,47 @@ final class LocalCopyGuard implements ArchiveGuard {
             var head = ports.image().get().archiveHead(id);
             if (head.isEmpty() || ports.views().apply(id).isEmpty()) {
                 questions.remove(id);
+                validated.remove(id);
             } else if (!setup.ownsFolder().getAsBoolean()
                     || head.get().end().isBefore(offsets.to())
                     || verifier.needs(id, offsets)) {
                 delayed.put(id, new Delay(next.getValue(), verifier.nowMillis()));
             } else {
-                checks++;
-                workers.execute(() -> {
-                    boolean stored = isStored(id, head.get(), offsets);
-                    owner.execute(() -> checked(id, offsets, stored, next.getValue()));
-                });
+                startCheck(id, head.get(), offsets, next.getValue());
             }
         }
     }
 
-    private boolean isStored(TopicPartition id, ArchiveHead head, OffsetRange offsets) {
+    private void startCheck(TopicPartition id, ArchiveHead head, OffsetRange wanted, int failures) {
+        var known = validated.get(id);
+        var readEnd = known != null && known.contains(wanted.from()) ? known.to() : wanted.from();
+        double share = Math.min(1, (double) STEP_OBJECTS * setup.uploads().roundBytes() / head.sizeBytes());
+        long stepOffsets =
+                1 + (long) (share * (head.end().value() - head.start().value()));
+        long stepEnd = Math.max(readEnd.value(), head.start().value()) + stepOffsets;
+        var offsets = OffsetRange.of(wanted.from().value(), Math.min(wanted.to().value(), stepEnd));
+        checks++;
+        workers.execute(() -> {
+            boolean stored = isStored(id, head, offsets, readEnd);
+            owner.execute(() -> checked(id, offsets, stored, failures));
+        });
+    }
+
+    private boolean isStored(TopicPartition id, ArchiveHead head, OffsetRange offsets, Offset readEnd) {
         var sound = new AtomicBoolean(true);
         ArchiveCheck.Listener listener = loss -> {
             sound.set(false);
             verifier.readFailed(id, loss.offsets().from());
         };
         try {
-            new ArchiveCheck(ports.store(), ArchiveCheck.Depth.FOOTERS, listener).run(head, offsets);
+            if (readEnd.isBefore(offsets.to())) {
+                new ArchiveCheck(ports.store(), ArchiveCheck.Depth.CONTENT, listener)
+                        .run(head, new OffsetRange(readEnd, offsets.to()));
+            }
+            if (readEnd.isAfter(offsets.from())) {
+                new ArchiveCheck(ports.store(), ArchiveCheck.Depth.FOOTERS, listener)
+                        .run(head, new OffsetRange(offsets.from(), readEnd));
+            }
             owner.execute(() -> storeFailures.remove(id));
             return sound.get();
         } catch (IOException | RuntimeException e) {
@@ -151,7 +180,15 @@ final class LocalCopyGuard implements ArchiveGuard {
         checks--;
         if (stored && !verifier.needs(id, offsets)) {
             confirmations.put(id, new Confirmation(offsets, verifier.nowMillis() + VALID_MILLIS));
-            Objects.requireNonNull(questions.remove(id)).confirmed().run();
+            var question = Objects.requireNonNull(questions.get(id));
+            if (offsets.to().isBefore(question.offsets().to())) {
+                validated.put(id, offsets);
+                waitingWithFailures.put(id, 0);
+            } else {
+                questions.remove(id);
+                validated.remove(id);
+            }
+            question.confirmed().run();
         } else {
             delayed.put(
                     id,

@@ -32,9 +32,18 @@ final class VerifyMachine {
     /// A request waits for so many rounds, about a minute, for a compacted topic's new backup or a follower's repair.
     private static final int REQUEST_WAIT_ROUNDS = 9;
 
+    /// A store that hides objects, and a follower that has their records, get so long before uploads pass a hole.
+    private static final long HOLE_WAIT_MILLIS = 600_000;
+
     /// @param suspects offsets whose objects are read in full
+    /// @param isolates whether a manifest is written around the holes that remain
     /// @param consent the lost records that an operator gives up
-    record Task(ArchiveHead head, List<Offset> suspects, boolean repairs, Optional<OffsetRange> consent) {}
+    record Task(
+            ArchiveHead head,
+            List<Offset> suspects,
+            boolean repairs,
+            boolean isolates,
+            Optional<OffsetRange> consent) {}
 
     private final long intervalMillis;
     private final long uploadTurnMillis;
@@ -53,6 +62,7 @@ final class VerifyMachine {
     private long retryMillis = Long.MAX_VALUE;
     private long regularMillis = Long.MIN_VALUE;
     private long ageStartMillis;
+    private long lossStartMillis;
     private long metadataIndexMin;
     private int fruitlessRounds;
     private long renewalVersion = ArchiveHead.NO_VERSION;
@@ -134,13 +144,14 @@ final class VerifyMachine {
         return !settled || pausesUploads;
     }
 
-    Task start() {
+    Task start(long nowMillis) {
         boolean repairs = !found.isEmpty() && (leads || fruitlessRounds >= FOLLOWER_WAIT_ROUNDS);
         busy = true;
         doubted = false;
         // A backup is renewed only while the head with the loss is current.
         pausesUploads |= repairs && compacted && head.orElseThrow().version() != renewalVersion;
-        return new Task(head.orElseThrow(), List.copyOf(suspects), repairs, consent.filter(_ -> leads));
+        boolean isolates = leads && repairs && nowMillis - lossStartMillis >= HOLE_WAIT_MILLIS;
+        return new Task(head.orElseThrow(), List.copyOf(suspects), repairs, isolates, consent.filter(_ -> leads));
     }
 
     /// Takes the findings of a round that has not changed the head.
@@ -198,6 +209,7 @@ final class VerifyMachine {
         busy = false;
         pausesUploads = false;
         failure = Optional.empty();
+        lossStartMillis = found.isEmpty() ? nowMillis : lossStartMillis;
         found = result.found();
         givenUpRecords = result.givenUpRecords();
         renewalVersion = ArchiveHead.NO_VERSION;

@@ -3,7 +3,6 @@ package io.weirlog.server.archive;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
-import io.weirlog.log.PartitionLog;
 import io.weirlog.log.archive.ArchiveCheck;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.ArchivedObject;
@@ -12,7 +11,9 @@ import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ManifestDraft;
 import io.weirlog.log.store.StoreException;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -68,7 +69,10 @@ final class VerifyRound {
         }
         return new Result(
                 List.copyOf(found.values()),
-                unrepaired.stream().limit(LOSSES_MAX).toList(),
+                unrepaired.stream()
+                        .sorted(Comparator.comparing(loss -> loss.offsets().from()))
+                        .limit(LOSSES_MAX)
+                        .toList(),
                 givenUpRecords,
                 repaired,
                 givenUp);
@@ -111,40 +115,56 @@ final class VerifyRound {
             return Optional.empty();
         }
         var draft = ManifestDraft.open(
-                ports.store(), task.head(), false, ports.clock().wallMillis(), replica.origins());
-        for (var hole : draft.holes()) {
-            if (!isMendable(hole) && draft.postpone(hole)) {
+                ports.store(), task.head(), false, ports.clock().wallMillis(), replica.provenance(ports));
+        for (var hole : holesOf(draft)) {
+            if (!isMendable(hole) && (!task.isolates() || draft.isIsolated(hole)) && draft.postpone(hole)) {
                 leave(hole);
             }
         }
-        var holes =
-                Stream.concat(draft.holes().stream(), draft.unread().stream()).toList();
-        if (!holes.stream().allMatch(this::isMendable)) {
-            holes.stream().filter(hole -> lacking(hole).isPresent()).forEach(this::leave);
+        var holes = holesOf(draft);
+        var lasting = holes.stream().filter(hole -> !isMendable(hole)).toList();
+        if (!lasting.isEmpty() && !task.isolates()) {
+            holes.stream().filter(hole -> !lacking(hole).isEmpty()).forEach(this::leave);
             mendable.forEach(this::leave);
             return Optional.empty();
         }
         // A rebuilt part may have other objects than the comparison saw. The next round checks those.
         var losses = Stream.concat(
-                        holes.stream(),
+                        holes.stream().filter(hole -> !lasting.contains(hole)),
                         mendable.stream()
                                 .filter(loss -> draft.rebuilt().stream()
                                         .noneMatch(part -> part.offsets().overlaps(loss.offsets()))))
                 .toList();
-        boolean changed = !draft.rebuilt().isEmpty();
+        boolean changed = mendAll(draft, losses, mendable) || !draft.rebuilt().isEmpty();
+        for (var hole : lasting) {
+            draft.isolate(hole);
+            leave(hole);
+        }
+        return changed ? Optional.of(draft.write(this::newKey)) : Optional.empty();
+    }
+
+    private static List<Loss> holesOf(ManifestDraft draft) {
+        return Stream.concat(draft.holes().stream(), draft.unread().stream()).toList();
+    }
+
+    /// Returns whether any loss was mended.
+    ///
+    /// @param listed the losses whose objects can stay in the manifest
+    private boolean mendAll(ManifestDraft draft, List<Loss> losses, List<Loss> listed) throws IOException {
+        boolean changed = false;
         for (var loss : losses) {
             try {
                 mend(draft, loss);
                 changed = true;
             } catch (IOException e) {
                 // A damaged local copy concerns only its own object. A hole must not be written as a gap.
-                if (e instanceof StoreException || Loss.isCause(e) || !mendable.contains(loss) || isOvertaken()) {
+                if (e instanceof StoreException || Loss.isCause(e) || !listed.contains(loss) || isOvertaken()) {
                     throw e;
                 }
                 unrepaired.add(new Loss(loss.key(), loss.offsets(), loss.problem() + ", and " + e.getMessage()));
             }
         }
-        return changed ? Optional.of(draft.write(this::newKey)) : Optional.empty();
+        return changed;
     }
 
     private static boolean isOfRecords(Loss loss) {
@@ -154,23 +174,33 @@ final class VerifyRound {
     }
 
     private void leave(Loss loss) {
-        unrepaired.add(new Loss(loss.key(), lacking(loss).orElse(loss.offsets()), loss.problem()));
+        var offsets = lacking(loss).stream().reduce(OffsetRange::span).orElse(loss.offsets());
+        unrepaired.add(new Loss(loss.key(), offsets, loss.problem()));
     }
 
-    /// Returns the front of a loss that this replica's log lacks too.
-    private Optional<OffsetRange> lacking(Loss loss) {
-        var offsets = loss.offsets();
-        var localStart = replica.log(ports)
-                .map(PartitionLog::logStartOffset)
-                .filter(offsets.to()::isAfter)
-                .orElse(offsets.to());
-        return localStart.isAfter(offsets.from())
-                ? Optional.of(new OffsetRange(offsets.from(), localStart))
-                : Optional.empty();
+    /// Returns the parts of a loss that this replica's log has deleted or has found damaged, ascending.
+    private List<OffsetRange> lacking(Loss loss) {
+        var log = replica.log(ports);
+        long from = loss.offsets().from().value();
+        long to = loss.offsets().to().value();
+        long localStart =
+                Math.clamp(log.map(open -> open.logStartOffset().value()).orElse(to), from, to);
+        var parts = new ArrayList<OffsetRange>();
+        if (localStart > from) {
+            parts.add(OffsetRange.of(from, localStart));
+        }
+        for (var mark : log.map(open -> open.repair().damaged()).orElse(List.of())) {
+            long start = Math.max(localStart, mark.from().value());
+            long end = Math.min(to, mark.to().value());
+            if (start < end) {
+                parts.add(OffsetRange.of(start, end));
+            }
+        }
+        return parts;
     }
 
     private boolean isMendable(Loss loss) {
-        return lacking(loss).map(this::hasConsent).orElse(true);
+        return lacking(loss).stream().allMatch(this::hasConsent);
     }
 
     private boolean hasConsent(OffsetRange offsets) {
@@ -179,26 +209,27 @@ final class VerifyRound {
 
     private void mend(ManifestDraft draft, Loss loss) throws IOException {
         var log = replica.log(ports).orElseThrow(() -> new IOException("the replica's role has changed"));
-        var gap = lacking(loss).filter(this::hasConsent);
+        var gaps = lacking(loss).stream().filter(this::hasConsent).toList();
         var entries = new ArrayList<Manifest.Entry>();
         var epochs = new ArrayList<Manifest.EpochStart>();
-        gap.ifPresent(offsets -> entries.add(
-                new Manifest.Entry(ArchivedObject.gap(offsets), ports.clock().wallMillis())));
+        var ahead = new ArrayDeque<>(gaps);
         var end = loss.offsets().to();
-        for (var at = gap.map(OffsetRange::to).orElse(loss.offsets().from());
+        for (var at = loss.offsets().from();
                 !at.equals(end);
                 at = entries.getLast().object().end()) {
-            if (at.isAfter(end) || isOvertaken()) {
+            var limit = ahead.isEmpty() ? end : ahead.getFirst().from();
+            if (at.isAfter(limit) || isOvertaken()) {
                 throw new IOException("the log or the head has changed during the repair");
             }
             var upload = new ObjectUpload(log, config);
-            entries.add(new Manifest.Entry(
-                    upload.put(ports.store(), newKey(ArchiveKey.Kind.RECORDS), at, end),
-                    ports.clock().wallMillis()));
+            var object = at.equals(limit)
+                    ? ArchivedObject.gap(ahead.removeFirst())
+                    : upload.put(ports.store(), newKey(ArchiveKey.Kind.RECORDS), at, limit);
+            entries.add(new Manifest.Entry(object, ports.clock().wallMillis()));
             epochs.addAll(upload.epochs());
         }
         draft.replace(entries, epochs);
-        gap.ifPresent(givenUp::add);
+        givenUp.addAll(gaps);
     }
 
     /// Whether another head has been committed since the round began.

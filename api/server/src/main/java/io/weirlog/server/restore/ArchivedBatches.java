@@ -15,6 +15,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.archive.Provenances;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.request.ProblemException;
 import java.io.IOException;
@@ -98,14 +99,19 @@ public final class ArchivedBatches {
                 read(
                         store,
                         number,
-                        objects(draft(store, source, head.get()), number, notes, visitor),
+                        objects(draft(store, source, number, head.get()), number, notes, visitor),
                         head.get().start(),
                         visitor);
             }
             var newer = later.get(number);
             if (newer != null) {
                 var rest = newer.from(head.map(ArchiveHead::end).orElse(Offset.ZERO));
-                read(store, number, objects(draft(store, source, rest), number, notes, visitor), rest.start(), visitor);
+                read(
+                        store,
+                        number,
+                        objects(draft(store, source, number, rest), number, notes, visitor),
+                        rest.start(),
+                        visitor);
             }
         }
     }
@@ -119,13 +125,14 @@ public final class ArchivedBatches {
         return draft.objects();
     }
 
-    static ManifestDraft draft(ObjectStore store, TopicImage topic, ArchiveHead head) throws IOException {
+    static ManifestDraft draft(ObjectStore store, TopicImage topic, int partition, ArchiveHead head)
+            throws IOException {
         return ManifestDraft.open(
                 store,
                 head,
                 TopicConfigs.effective(topic.configs()).isCompacted(),
                 System.currentTimeMillis(),
-                BackupTopics.folders(topic));
+                Provenances.of(topic, partition, Optional.empty()));
     }
 
     /// Visits the batches with records that end after `from`.

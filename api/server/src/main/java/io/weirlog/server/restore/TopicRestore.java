@@ -122,7 +122,7 @@ final class TopicRestore {
 
     /// Compares a partition with the listing, for the plan.
     void inspect(int partition) {
-        describe(partition, check(head(plan.heads(), partition)));
+        describe(partition, check(partition, head(plan.heads(), partition)));
     }
 
     /// Checks a partition of the created topic, and gives it a manifest in its own folder. The source's cluster deletes
@@ -134,7 +134,7 @@ final class TopicRestore {
                 () -> {
                     var head = head(created().archive().heads(), partition);
                     headsSeen.add(head.version());
-                    var check = check(head);
+                    var check = check(partition, head);
                     if (readsObjects()) {
                         read(check, progress, hasTime);
                     }
@@ -152,7 +152,7 @@ final class TopicRestore {
 
     /// The copy validates each block itself, so the objects are read before it only to find all losses.
     void prepareCopy(int partition, LongConsumer progress) {
-        var check = check(head(plan.heads(), partition));
+        var check = check(partition, head(plan.heads(), partition));
         if (readsObjects() || check.hasLosses()) {
             read(check, progress, () -> true);
         }
@@ -185,8 +185,8 @@ final class TopicRestore {
                 partition, ArchiveHead.emptyAt(Offset.ZERO, Optional.empty(), ArchiveHead.NO_VERSION));
     }
 
-    private PartitionCheck check(ArchiveHead head) {
-        return calls.retry(() -> new PartitionCheck(context.store(), plan.source(), head));
+    private PartitionCheck check(int partition, ArchiveHead head) {
+        return calls.retry(() -> new PartitionCheck(context.store(), plan.source(), partition, head));
     }
 
     private void describe(int partition, PartitionCheck check) {

@@ -61,7 +61,7 @@ class ArchiveVerifierTest {
         return settle(scene);
     }
 
-    private static void flip(UploadScene scene, String key) {
+    static void flip(UploadScene scene, String key) {
         Objects.requireNonNull(scene.store.objects().get(key))[30] ^= 1;
     }
 
