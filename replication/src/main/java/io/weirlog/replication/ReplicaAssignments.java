@@ -74,20 +74,20 @@ public final class ReplicaAssignments {
     /// [#quarantineUnexpected].
     public void deleteLeftOver(Set<TopicId> deleted) {
         if (!deleted.isEmpty()) {
-            disposal.deleteLeftOver(deleted);
+            disposal.leftovers().deleteLeftOver(deleted);
         }
     }
 
     /// Deletes the logs that are not in `expected` and whose removal the metadata record. For the time before
     /// [#quarantineUnexpected].
     public void deleteRemoved(Set<String> expected, Predicate<StoredLogs.Log> isRemoved) {
-        disposal.deleteRemoved(expected, isRemoved);
+        disposal.leftovers().deleteRemoved(expected, isRemoved);
     }
 
     /// Deletes the stray directories and cut records of deleted topics, in the background.
     public void deleteStrays(Set<TopicId> deleted) {
         if (!deleted.isEmpty()) {
-            disposal.deleteStrays(deleted);
+            disposal.leftovers().deleteStrays(deleted);
         }
     }
 
@@ -101,7 +101,7 @@ public final class ReplicaAssignments {
     /// partition is assigned.
     public void quarantineUnexpected(Set<String> expected) {
         directories.expect(expected);
-        disposal.quarantineUnexpected(expected);
+        disposal.leftovers().quarantineUnexpected(expected);
     }
 
     /// Waits until these partitions are open and have taken the roles of the assignments so far, or have failed to.
@@ -124,7 +124,7 @@ public final class ReplicaAssignments {
     /// Stops hosting a deleted topic's partitions and deletes their logs.
     public void deleteTopic(TopicId topicId) {
         releaseTopic(topicId, disposal::delete);
-        disposal.deleteTails(Set.of(topicId));
+        disposal.leftovers().deleteTails(Set.of(topicId));
     }
 
     /// Stops hosting a partition that belongs to other brokers now, and deletes its log. The log is put aside instead

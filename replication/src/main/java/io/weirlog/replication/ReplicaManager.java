@@ -166,7 +166,7 @@ public final class ReplicaManager implements AutoCloseable {
         this.scrubber =
                 new Scrubber(disks.storage, hosted.byId(), disks.directories, clock, execution, repairs::damaged);
         periodic.start(config, execution, logs::reportRecovery);
-        logs.disposal().finishDeletions();
+        logs.disposal().leftovers().finishDeletions();
     }
 
     public ReplicaAssignments assignments() {

@@ -82,7 +82,7 @@ final class BugPatches {
             case HISTORIES_JOINED ->
                 List.of(new Patch.Returns("io.weirlog.metadata.image.History$Relation", "isPast", true));
             case RETENTION_IN_RECOVERY -> List.of(new Patch.Returns("io.weirlog.log.LogConfig", "keepsAll", false));
-            case REMOVED_LOG_KEPT -> List.of(new Patch.Skip("io.weirlog.replication.LogDisposal", "deleteRemoved"));
+            case REMOVED_LOG_KEPT -> List.of(new Patch.Skip("io.weirlog.replication.LeftoverLogs", "deleteRemoved"));
             case SNAPSHOT_TAKES_NOTHING_AWAY ->
                 List.of(new Patch.Skip("io.weirlog.server.partition.FormerLogs", "afterSnapshot"));
             case CRASHED_REPLICAS_LEAVE ->
