@@ -6,13 +6,22 @@ import java.util.OptionalLong;
 ///
 /// @param millis `local.retention.ms`; empty: unlimited
 /// @param bytes `local.retention.bytes`; empty: unlimited
-public record LocalRetention(OptionalLong millis, OptionalLong bytes) {
+/// @param suspended whether the limits only bound downloads and delete nothing, because the archive is about to go
+public record LocalRetention(OptionalLong millis, OptionalLong bytes, boolean suspended) {
     private static final int SEGMENT_BYTES_MIN = 1 << 20;
     /// An interrupted download from the archive repeats up to one segment.
     private static final int SEGMENT_BYTES_MAX = 128 << 20;
 
     private static final int SEGMENTS_KEPT = 4;
     private static final int SEGMENTS_BEFORE_GROWTH = 128;
+
+    public LocalRetention(OptionalLong millis, OptionalLong bytes) {
+        this(millis, bytes, false);
+    }
+
+    boolean hasLimitsOf(LocalRetention other) {
+        return millis.equals(other.millis) && bytes.equals(other.bytes);
+    }
 
     boolean keeps(long timeMillis, long nowMillis) {
         return millis.isEmpty() || timeMillis < 0 || nowMillis - timeMillis <= millis.getAsLong();

@@ -136,7 +136,7 @@ final class LogRetention {
     /// A slowly written segment would otherwise keep its archived records for `segment.ms`.
     private boolean activeExceedsLocalRetention(long nowMillis) throws IOException {
         var view = state.view();
-        var local = context.config().localRetention();
+        var local = context.config().localRetention().filter(limits -> !limits.suspended());
         return local.isPresent()
                 && view.activeBytes() > 0
                 && tier.deletableEnd().value() > view.active().baseOffset()

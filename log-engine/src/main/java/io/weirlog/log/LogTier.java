@@ -45,6 +45,15 @@ public final class LogTier {
         guard = confirmedEnd;
     }
 
+    /// Returns whether the store has confirmed this log's archived records before an offset, and otherwise has them
+    /// checked (A9). For the owner thread.
+    public boolean isConfirmedBefore(Offset offset) {
+        var view = state.view();
+        var end = Math.min(offset.value(), view.logEndOffset());
+        return end <= view.logStartOffset()
+                || guard.apply(OffsetRange.of(view.logStartOffset(), end)).value() >= end;
+    }
+
     /// Returns how many of the first `expired` segments may go.
     int confirmedSegments(LogView view, int expired) {
         if (expired == 0 || head.isEmpty() || view.endOffset(expired - 1) <= view.logStartOffset()) {
@@ -142,8 +151,8 @@ public final class LogTier {
         var bytesMax = local.bytes().orElse(Long.MAX_VALUE);
         // Retention deletes whole segments, so less room than that is normal.
         var hasRoom = bytesMax - view.sizeBytes() >= Math.min(config.rollBytes(view.sizeBytes()), known.sizeBytes());
-        var isSettled = settled.filter(
-                        last -> last.start() == start && last.retention().equals(local) && last.millis() <= nowMillis)
+        var isSettled = settled.filter(last ->
+                        last.start() == start && last.retention().hasLimitsOf(local) && last.millis() <= nowMillis)
                 .isPresent();
         return hasRoom
                         && !isSettled

@@ -20,7 +20,7 @@ final class RetentionPolicy {
     private final OptionalLong retentionBytes;
 
     RetentionPolicy(LogConfig config) {
-        this(config, config.localRetention());
+        this(config, config.localRetention().filter(local -> !local.suspended()));
     }
 
     /// @param local empty to go by the limits of the whole partition

@@ -38,9 +38,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replicas of a partition whose head the test moves (A2, A5). Segments begin at 0, 6 and 12.
@@ -270,6 +272,31 @@ class TieredReplicasTest extends ThreeBrokers {
         full.clear();
         assertEquals(END + 2, leading(THREE).epochStart().value());
         await(() -> !broker(THREE).disks().keptTails().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    @Tag("long")
+    void aShortLogIsKeptAsideUnlessTheStoreConfirmsIt(boolean leads, boolean isStored) throws Exception {
+        write(OptionalLong.of(0));
+        stop(THREE);
+        leadAlone(ONE, 1);
+        controller().archive(0, END + 2, 1);
+        awaitLogs(List.of(ONE), END + 2, END + 2);
+        start(THREE);
+        var questions = new AtomicInteger();
+        broker(THREE)
+                .guardLocalCopies(
+                        (_, wanted, _) -> questions.incrementAndGet() > 3 && isStored ? wanted.to() : wanted.from());
+
+        controller().restartWith(List.of(leads ? THREE : ONE));
+
+        awaitLogs(List.of(THREE), END + 2, END + 2);
+        assertEquals(
+                isStored ? List.of() : List.of(OffsetRange.of(0, END)),
+                broker(THREE).disks().keptTails().stream()
+                        .map(tail -> OffsetRange.of(tail.startOffset(), tail.endOffset()))
+                        .toList());
     }
 
     private void leadAlone(BrokerId broker, int batches) throws Exception {

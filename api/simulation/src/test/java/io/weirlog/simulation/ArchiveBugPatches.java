@@ -69,7 +69,8 @@ final class ArchiveBugPatches {
             case TAIL_DELETED_WITH_TOPIC -> List.of(former(WAITS, "beforeDeletion", "archivePrefix", "noFolder"));
             case EXPIRY_WAITS_FOR_STORE ->
                 List.of(new Patch.Skip("io.weirlog.replication.partition.LogMaintenance", "expireUnarchived"));
-            case SWITCHED_OFF_BEFORE_DOWNLOAD -> List.of(new Patch.Returns(WAITS, "needsDownloads", false));
+            case SWITCHED_OFF_BEFORE_DOWNLOAD ->
+                List.of(new Patch.Returns("io.weirlog.metadata.core.SwitchOffRules", "needsDownloads", false));
             default -> List.of();
         };
     }

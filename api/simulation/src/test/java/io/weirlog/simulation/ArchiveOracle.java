@@ -160,6 +160,11 @@ final class ArchiveOracle {
                 || (leads && truth.end() < log.lastStableOffset(end).value())) {
             return Optional.of("has records up to " + end + " that are not archived");
         }
+        if (log.config().localRetention().filter(LocalRetention::suspended).isPresent()) {
+            // The archive must stay while it has the only copy of another partition.
+            return Optional.of("still has an archive that was switched off")
+                    .filter(_ -> cluster.partitionIds().stream().noneMatch(cluster::isLeftWithoutReplicas));
+        }
         var localBytes =
                 log.config().localRetention().map(LocalRetention::bytes).orElseGet(OptionalLong::empty);
         if (!cluster.plan.compacted()

@@ -161,6 +161,9 @@ final class RestoreSequels {
         site.alter(topic.name, TopicConfigs.REMOTE_STORAGE_ENABLE, false);
         site.disturb();
         topic.write(site);
+        site.await(
+                "end its archive",
+                () -> site.topic(topic.name).archive().heads().isEmpty());
         scene.first().runFor(1_000_000);
         topic.checkServed(site);
     }

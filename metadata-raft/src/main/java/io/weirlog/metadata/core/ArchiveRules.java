@@ -219,7 +219,10 @@ final class ArchiveRules {
                     "%s: an internal topic cannot be archived",
                     TopicConfigs.REMOTE_STORAGE_ENABLE);
         }
-        if (was.isArchived() && !is.isArchived() && !is.booleanValue(TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE)) {
+        if (was.isArchived()
+                && !was.isSwitchingOff()
+                && !is.isArchived()
+                && !is.booleanValue(TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE)) {
             problems.add(
                     RejectReason.INVALID_CONFIG,
                     "%s: switching it off deletes the topic's archived records; confirm that with %s=true",

@@ -71,11 +71,12 @@ public final class ConfigRules {
             return TopicRules.notFound(command.topic());
         }
         var topic = found.get();
+        if (topic.configs().containsKey(SwitchOffRules.PENDING) && command.set().containsKey(SwitchOffRules.PENDING)) {
+            return SwitchOffRules.complete(state, topic, command);
+        }
         var problems = new CommandProblems();
         checkDeletions(state, command, problems);
-        var configs = new TreeMap<>(topic.configs());
-        configs.keySet().removeAll(command.delete());
-        configs.putAll(command.set());
+        var configs = SwitchOffRules.requested(topic, command);
         if (state.has(Feature.LENIENT_CONFIGS)) {
             check(state, command.set(), topic.replicationFactor(), problems);
         } else if (command.set().containsKey(TopicConfigs.MIN_INSYNC_REPLICAS)) {
@@ -90,6 +91,9 @@ public final class ConfigRules {
             ArchiveRules.checkConfigs(state, topic.name(), topic.configs(), configs, problems);
             if (stopsCompaction(topic.configs(), configs)) {
                 configs.put(TopicConfigs.ONCE_COMPACTED, "true");
+            }
+            if (SwitchOffRules.canDefer(state, configs) && SwitchOffRules.needsDownloads(topic, configs)) {
+                configs.put(SwitchOffRules.PENDING, Long.toString(state.index()));
             }
         }
         return problems.rejection().map(Decision::reject).orElseGet(() -> altered(state, topic, configs));

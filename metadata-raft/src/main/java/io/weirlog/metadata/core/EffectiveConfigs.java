@@ -90,7 +90,12 @@ public final class EffectiveConfigs {
 
     /// Whether the topic's records are copied to the archive.
     public boolean isArchived() {
-        return booleanValue(TopicConfigs.REMOTE_STORAGE_ENABLE);
+        return booleanValue(TopicConfigs.REMOTE_STORAGE_ENABLE) || isSwitchingOff();
+    }
+
+    /// Whether the archive stays only until the replicas are complete ([SwitchOffRules]).
+    public boolean isSwitchingOff() {
+        return explicit.containsKey(SwitchOffRules.PENDING);
     }
 
     /// Whether the archive may have records that no replica has. The archive of a compacted topic is only a backup.

@@ -93,6 +93,9 @@ public enum Feature {
     /// A cluster can move to a new folder of the archive, and take the heads of another history (A8).
     ARCHIVE_OWNERS(4, "A cluster that was started from an older copy can continue its archive in a new folder."),
 
+    /// A topic keeps its archive after `remote.storage.enable=false` until its replicas are complete.
+    DEFERRED_SWITCH_OFF(4, "A topic's archive can be switched off while replicas are absent or still downloading."),
+
     /// A reassignment can name the partition epoch that it was planned from.
     MOVES_NAME_PARTITION_EPOCHS(
             4, "An automatic replacement of a replica never overrules a simultaneous reassignment."),

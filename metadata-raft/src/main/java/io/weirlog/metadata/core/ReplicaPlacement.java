@@ -2,6 +2,7 @@ package io.weirlog.metadata.core;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Invariant;
+import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -9,6 +9,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.access.CapacitySubject;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.AbstractCollection;

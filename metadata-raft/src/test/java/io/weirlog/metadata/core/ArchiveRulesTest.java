@@ -89,6 +89,47 @@ class ArchiveRulesTest {
         assertFalse(commit(FIRST, upload));
     }
 
+    private MetadataCommand switchOffAtLevelFour() {
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        cluster.accepted(alter(Map.of(ENABLE, "false", "remote.log.delete.on.disable", "true")));
+        return completion();
+    }
+
+    private MetadataCommand completion() {
+        return SwitchOffRules.completion(Commands.request(), cluster.topic());
+    }
+
+    @Test
+    void aSwitchOffKeepsTheHeadsUntilACurrentCheckCompletesIt() {
+        var beforeElection = switchOffAtLevelFour();
+        cluster.fence(cluster.partition().leader().orElseThrow().value());
+        assertEquals(
+                RejectReason.STALE_ARCHIVE_HEAD,
+                cluster.rejection(beforeElection).reason());
+        var beforeChange = completion();
+        cluster.accepted(alter(Map.of("remote.log.delete.on.disable", "false", "local.retention.ms", "-1")));
+        assertEquals(
+                RejectReason.STALE_ARCHIVE_HEAD, cluster.rejection(beforeChange).reason());
+        assertEquals(new Offset(10), head().end());
+
+        cluster.accepted(completion());
+
+        assertEquals(Optional.empty(), cluster.topic().archiveHead(0));
+    }
+
+    @Test
+    void aPendingSwitchOffCanBeCancelledOrForced() {
+        var late = switchOffAtLevelFour();
+        cluster.accepted(alter(ON));
+        cluster.rejection(late);
+        cluster.accepted(alter(Map.of(ENABLE, "false")));
+        assertEquals(new Offset(10), head().end());
+
+        cluster.accepted(alter(Map.of("local.retention.bytes", "0")));
+
+        assertEquals(Optional.empty(), cluster.topic().archiveHead(0));
+    }
+
     @Test
     void contradictoryConfigsAreRefused() {
         for (var configs : List.of(

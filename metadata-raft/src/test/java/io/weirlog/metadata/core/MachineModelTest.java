@@ -24,6 +24,7 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;

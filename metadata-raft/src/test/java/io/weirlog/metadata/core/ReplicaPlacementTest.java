@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.core.BrokerLoads.BrokerLoad;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.Arrays;
 import java.util.Collections;

@@ -16,11 +16,13 @@ import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.FollowerPartition;
 import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.directory.KeptTails;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.LeaderLink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -52,7 +54,11 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private final boolean hasRoom;
     private final NewestMoved moved = new NewestMoved();
     private final FollowerInbox inbox = new FollowerInbox(this::step);
+    private final DiscardCheck discard;
     private PartitionAssignment assignment;
+
+    /// The offset of a start-over that waits for the store. The inbox is paused meanwhile.
+    private Optional<Offset> awaitedStart = Optional.empty();
 
     /// @param assignment with a leader
     /// @param lastSession that no attempt of this replica to follow has the number of
@@ -68,6 +74,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         this.published = published;
         this.assignment = assignment;
         this.log = openLog;
+        this.discard = new DiscardCheck(services);
         this.hasRoom = !published.isFailed();
         this.link = services.links().to(assignment.leader().orElseThrow());
         this.follower = new FollowerPartition(
@@ -150,7 +157,9 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void tick(long nowMillis) {
-        if (!inbox.isPaused()) {
+        if (awaitedStart.isPresent()) {
+            startLogAt(awaitedStart.get());
+        } else if (!inbox.isPaused()) {
             step(new FollowerEvent.Tick(nowMillis));
         }
     }
@@ -248,7 +257,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private void truncateTo(Offset end) {
         // A cut before dropped tombstones empties the log.
         var isWhole = end.isBefore(log.compaction().deletes().end()) && end.isBefore(log.logEndOffset());
-        cut("truncate its log", isWhole ? log.logStartOffset() : end, () -> {
+        cut("truncate its log", riskOfCut(isWhole ? log.logStartOffset() : end), () -> {
             LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
             log.truncateTo(end);
             return afterCut();
@@ -256,7 +265,21 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     }
 
     private void startLogAt(Offset start) {
-        cut("begin its log anew", start, () -> {
+        var risky = riskOfCut(start);
+        var isKeptWhole =
+                risky.filter(cut -> cut.from().equals(log.logStartOffset())).isPresent();
+        var verdict = isKeptWhole ? DiscardCheck.Verdict.KEEP_COPY : discard.poll(log, start);
+        if (verdict == DiscardCheck.Verdict.WAIT) {
+            awaitedStart = Optional.of(start);
+            inbox.pause().run();
+            return;
+        }
+        awaitedStart = Optional.empty();
+        if (verdict == DiscardCheck.Verdict.KEEP_COPY) {
+            risky = Optional.of(
+                    new RiskyCut(log.logStartOffset(), risky.map(RiskyCut::risk).orElse(KeptTails.Risk.UNSURE)));
+        }
+        cut("begin its log anew", risky, () -> {
             LOG.info(
                     "{}: discarding its log from {} to {}, and restarting at {}",
                     host.name(),
@@ -268,9 +291,12 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         });
     }
 
+    private Optional<RiskyCut> riskOfCut(Offset from) {
+        return RiskyCut.of(assignment, services.self(), LogOutline.of(log), follower.highWatermark(), from);
+    }
+
     /// R13: records that may have been acknowledged are copied first. Without room for that the log stays as it is.
-    private void cut(String what, Offset from, LogWork.Step change) {
-        var risky = RiskyCut.of(assignment, services.self(), LogOutline.of(log), follower.highWatermark(), from);
+    private void cut(String what, Optional<RiskyCut> risky, LogWork.Step change) {
         long bytes = risky.map(cut -> log.bytesFrom(cut.from())).orElse(0L);
         if (bytes > SMALL_TAIL_BYTES && !services.room().mayWrite(log.directory(), bytes)) {
             host.outOfRoom(

@@ -43,8 +43,9 @@ final class RoleManager implements RoleContext {
     private final FormerRoles former;
     private final LogWork work;
     private final EarlyOpens earlyOpens;
+    private final DiscardCheck discard;
     private @Nullable PartitionRole role;
-    /// No file could be opened for it, until the next tick.
+    /// The next tick takes the role again: no file could be opened, or a new leader waits for the store.
     private boolean roleIsMissing;
 
     private long warnedMillis = Long.MIN_VALUE / 2;
@@ -62,6 +63,7 @@ final class RoleManager implements RoleContext {
         this.published = published;
         this.former = new FormerRoles(lastSession);
         this.work = new LogWork(host, this::limitReached);
+        this.discard = new DiscardCheck(services);
         this.earlyOpens = new EarlyOpens(services);
     }
 
@@ -94,6 +96,7 @@ final class RoleManager implements RoleContext {
         if (sameTerm && role != null) {
             role.changed(changed);
         } else if (!sameTerm) {
+            discard.reset();
             end(AppendResult.UnknownCause.LEADERSHIP_LOST, "another leader epoch began before the acknowledgement");
             take(openLog);
         }
@@ -164,19 +167,26 @@ final class RoleManager implements RoleContext {
             return;
         }
         var continuesArchive = openLog.tier().continuesArchive();
-        if (!continuesArchive) {
+        var verdict = continuesArchive
+                ? Optional.<DiscardCheck.Verdict>empty()
+                : Optional.of(judgeDiscard(promoted, openLog));
+        roleIsMissing = verdict.equals(Optional.of(DiscardCheck.Verdict.WAIT));
+        if (!continuesArchive && !roleIsMissing) {
             published.know(openLog.logStartOffset());
         }
-        if (!(published.current() instanceof PartitionView.Opening)) {
+        if (roleIsMissing || !(published.current() instanceof PartitionView.Opening)) {
             published.publish(new PartitionView.Following(
                     Optional.empty(), promoted.leaderEpoch(), published.highWatermark(), openLog));
+        }
+        if (roleIsMissing) {
+            return;
         }
         work.begin(
                 openLog,
                 "lead in epoch " + promoted.leaderEpoch(),
                 () -> {
-                    if (!continuesArchive) {
-                        beginAtArchiveEnd(promoted, openLog);
+                    if (verdict.isPresent()) {
+                        beginAtArchiveEnd(promoted, openLog, verdict.get());
                     }
                     beginEpoch(promoted, openLog);
                     return () -> promoted(promoted, openLog);
@@ -184,8 +194,16 @@ final class RoleManager implements RoleContext {
                 () -> {});
     }
 
+    /// Only a log that is merely behind the archive can go, and in a recovery not even that one (R13, M6).
+    private DiscardCheck.Verdict judgeDiscard(PartitionAssignment promoted, PartitionLog openLog) {
+        return mayDifferFromArchive(promoted, openLog)
+                ? DiscardCheck.Verdict.KEEP_COPY
+                : discard.poll(openLog, promoted.archivedEnd());
+    }
+
     /// A5: the archive wins an unclean election. A restored partition begins in the same way. Off the owner's thread.
-    private void beginAtArchiveEnd(PartitionAssignment promoted, PartitionLog openLog) throws IOException {
+    private void beginAtArchiveEnd(PartitionAssignment promoted, PartitionLog openLog, DiscardCheck.Verdict verdict)
+            throws IOException {
         if (openLog.sizeBytes() > 0) {
             LOG.warn(
                     "{} discards its log from {} to {}, which does not continue the archive, and leads from {} (A5)",
@@ -194,8 +212,7 @@ final class RoleManager implements RoleContext {
                     openLog.logEndOffset(),
                     promoted.archivedEnd());
         }
-        if (mayDifferFromArchive(promoted, openLog)) {
-            // Only a log that is merely behind the archive can go, and in a recovery not even that one (R13, M6).
+        if (verdict == DiscardCheck.Verdict.KEEP_COPY) {
             services.tails().keep(promoted.id().topicId(), openLog, openLog.logStartOffset(), KeptTails.Risk.UNSURE);
         }
         // The saved watermark goes first: after a crash it would mark the emptied log as damaged.

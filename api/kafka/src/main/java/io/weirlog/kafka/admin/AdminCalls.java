@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.server.listener.ServedBroker;
+import io.weirlog.server.request.ArchiveWaitLimit;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AccessServiceGrpc.AccessServiceBlockingStub;
 import io.weirlog.v1.AdminServiceGrpc;
@@ -48,9 +49,13 @@ final class AdminCalls {
     private final Channel services;
     private final Deadline deadline;
 
+    /// Waits for the archive leave half of the time to the changes themselves.
+    private final Deadline archiveDeadline;
+
     private AdminCalls(Channel services, Deadline deadline) {
         this.services = services;
         this.deadline = deadline;
+        this.archiveDeadline = Deadline.after(deadline.timeRemaining(TimeUnit.MILLISECONDS) / 2, TimeUnit.MILLISECONDS);
     }
 
     /// @param timeoutMillis how long the client waits; 0 or less if it does not say
@@ -64,8 +69,9 @@ final class AdminCalls {
     ///
     /// @throws ApiException if the service refuses
     <A> A ask(Function<AdminServiceBlockingStub, A> call) {
-        return translated(
-                () -> call.apply(AdminServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
+        return translated(() -> call.apply(AdminServiceGrpc.newBlockingStub(services)
+                .withInterceptors(ArchiveWaitLimit.until(archiveDeadline))
+                .withDeadline(deadline)));
     }
 
     /// The same for brokers and their disks.

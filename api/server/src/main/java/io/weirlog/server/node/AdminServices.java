@@ -13,6 +13,7 @@ import io.weirlog.server.grpc.admin.ArchiveWaits;
 import io.weirlog.server.grpc.admin.BalanceApi;
 import io.weirlog.server.grpc.admin.CapacityQuotaCalls;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
+import io.weirlog.server.grpc.admin.PendingSwitchOffs;
 import io.weirlog.server.grpc.admin.RecordSkips;
 import io.weirlog.server.grpc.admin.SettingsApi;
 import io.weirlog.server.peer.MetadataPropagation;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 final class AdminServices implements BrokerPart {
     private final List<ServerServiceDefinition> forClients;
     private final MoveRate moveRate;
+    private final PendingSwitchOffs switchOffs;
 
     /// @param others the other parts' services for clients, which checkpoints and restores call
     AdminServices(BrokerContext broker, StatusServices status, List<ServerServiceDefinition> others)
@@ -38,6 +40,8 @@ final class AdminServices implements BrokerPart {
         var metadata = broker.metadata;
         var executor = broker.executor;
         moveRate = new MoveRate(broker.partitions, metadata.liveConfig());
+        switchOffs =
+                new PendingSwitchOffs(topics, status.downloads, metadata.requests(), broker.relay.timers(), executor);
         var propagation = new MetadataPropagation(broker.identity, metadata.feed(), metadata.connections(), executor);
         var nodes = new ClusterSettings(broker.identity, metadata.settings(), metadata.connections());
         var capacity = new CapacityQuotaCalls(topics, status.topicQuotas, status.observations);
@@ -55,7 +59,7 @@ final class AdminServices implements BrokerPart {
                 .toList();
     }
 
-    private static AdminApi topicApi(BrokerContext broker, StatusServices status) {
+    private AdminApi topicApi(BrokerContext broker, StatusServices status) {
         return new AdminApi(
                 broker.topics,
                 broker.metadata.requests(),
@@ -65,7 +69,7 @@ final class AdminServices implements BrokerPart {
                 broker.partitions,
                 new DeleteRecordsCalls(broker.topics, broker.partitions, broker.executor, Optional.of(broker.relay)),
                 new RecordSkips(broker.topics, new LostOffsets(broker.identity, broker.partitions, broker.fanOut)),
-                new ArchiveWaits(broker.topics, status.flushes, status.downloads, broker.executor),
+                new ArchiveWaits(broker.topics, status.flushes, status.downloads, switchOffs, broker.executor),
                 () -> broker.metadata.liveConfig().current().newTopics(),
                 broker.executor);
     }
@@ -111,6 +115,6 @@ final class AdminServices implements BrokerPart {
 
     @Override
     public List<MetadataListener> metadataListeners() {
-        return List.of(moveRate);
+        return List.of(moveRate, switchOffs);
     }
 }

@@ -80,7 +80,9 @@ public final class TopicSettings {
                 .localRetention(
                         configs.isTiered()
                                 ? Optional.of(new LocalRetention(
-                                        configs.localRetentionMillis(), configs.localRetentionBytes()))
+                                        configs.localRetentionMillis(),
+                                        configs.localRetentionBytes(),
+                                        configs.isSwitchingOff()))
                                 : Optional.empty())
                 .fileDeleteDelayMillis(configs.longValue(TopicConfigs.FILE_DELETE_DELAY_MS))
                 .timestampBeforeMaxMillis(configs.longValue(TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS))

@@ -10,6 +10,7 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /// Decides what the restore of one topic does. It makes no calls.
 ///
@@ -138,7 +138,7 @@ record TopicPlan(
     }
 
     Map<String, String> configs() {
-        var configs = new TreeMap<>(existing.orElse(source).configs());
+        var configs = SwitchOffRules.cancelled(existing.orElse(source));
         if (!name.equals(source.name())) {
             configs.remove(TopicConfigs.RETENTION_QUEUE);
         }

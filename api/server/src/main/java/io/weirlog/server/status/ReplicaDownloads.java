@@ -33,7 +33,15 @@ public record ReplicaDownloads(
     /// Blocks until all replicas of a topic are complete; otherwise returns what one of them lacks. An absent replica
     /// counts too: as a later leader it would make the others delete their records before its start.
     public Optional<String> await(TopicId topic, Duration time, Context call) {
-        var polling = new Polling(time, call);
+        return poll(topic, new Polling(time, call), true);
+    }
+
+    /// Works like [#await], but asks only once.
+    public Optional<String> check(TopicId topic, Duration time) {
+        return poll(topic, new Polling(time, Context.ROOT), false);
+    }
+
+    private Optional<String> poll(TopicId topic, Polling polling, boolean repeats) {
         var answers = new HashMap<BrokerId, DescribeDownloadsResponse>();
         while (true) {
             var image = topics.image();
@@ -59,7 +67,7 @@ public record ReplicaDownloads(
                     .filter(broker -> answers.containsKey(broker) || !hasWholeLogs(broker, image, topic, polling))
                     .flatMap(broker -> obstacle(broker, answers.get(broker)).stream())
                     .findFirst();
-            if (obstacle.isEmpty() || !polling.pause()) {
+            if (obstacle.isEmpty() || !repeats || !polling.pause()) {
                 return obstacle;
             }
         }
@@ -136,8 +144,8 @@ public record ReplicaDownloads(
         var sum = DescribeDownloadsResponse.newBuilder();
         archived.forEach(topic -> {
             var configs = TopicConfigs.effective(topic.configs());
-            var retention =
-                    Optional.of(new LocalRetention(configs.localRetentionMillis(), configs.localRetentionBytes()));
+            var retention = Optional.of(new LocalRetention(
+                    configs.localRetentionMillis(), configs.localRetentionBytes(), configs.isSwitchingOff()));
             for (var partition : topic.partitions()) {
                 if (configs.isTiered() && partition.replicas().contains(topics.self())) {
                     partitions

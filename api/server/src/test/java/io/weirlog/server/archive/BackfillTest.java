@@ -267,6 +267,20 @@ class BackfillTest {
     }
 
     @Test
+    void aSuspendedLocalRetentionDeletesNothing() throws Exception {
+        for (var key : List.of("a", "b", "c")) {
+            write(key, 1, false);
+        }
+        upload();
+        var limits = new LocalRetention(OptionalLong.of(1), OptionalLong.of(1), true);
+        log.reconfigure(LogConfig.builder().localRetention(Optional.of(limits)).build());
+
+        log.applyRetention(scene.nowMillis, log.logEndOffset());
+
+        assertEquals("abc", committed(log));
+    }
+
+    @Test
     void aLogGetsBackOnlyWhatItsLocalRetentionKeeps() throws Exception {
         for (var key : List.of("a", "b", "c", "d", "e", "f")) {
             write(key, key.charAt(0), false);

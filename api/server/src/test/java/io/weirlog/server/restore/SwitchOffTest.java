@@ -6,6 +6,7 @@ import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.server.restore.RestoreScene.write;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,11 +18,14 @@ import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.ListReassignmentsRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +61,11 @@ class SwitchOffTest {
                 .sum();
     }
 
+    private static boolean isArchived(TestNode node) {
+        return node.client().admin().describeArchive(Optional.empty()).getTopicsCount() > 0;
+    }
+
+    /// Broker 2 is absent and the store is down at the switch-off, and no disk has a record.
     @Test
     void aRestoredTopicIsDownloadedByAllReplicasFirst() throws Exception {
         var scene = new RestoreScene(folder.resolve("store"));
@@ -85,15 +94,27 @@ class SwitchOffTest {
             var away = Files.move(scene.root(), folder.resolve("unmounted"));
             alter(node, Map.of("local.retention.bytes", "-1"));
             await(() -> missing(node) == 40);
-            var refusal = assertThrows(StatusRuntimeException.class, () -> alter(node, OFF))
+            var compacted = new HashMap<>(OFF);
+            compacted.put("cleanup.policy", "compact");
+            var refusal = assertThrows(StatusRuntimeException.class, () -> alter(node, compacted))
                     .toString();
             assertTrue(refusal.contains("download up to 20 archived records"), refusal);
+            cluster.stop(2);
+
+            alter(node, OFF);
 
             Files.move(away, scene.root());
             await(() -> missing(node) == 0);
-            alter(node, OFF);
-            assertEquals(written, records(client, "orders"));
-            cluster.stop(2);
+            assertTrue(isArchived(node));
+            cluster.start(2);
+            await(() -> !isArchived(node));
+            var moves = AlterReassignmentsRequest.newBuilder();
+            moves.addMovesBuilder().setTopic("orders").getTargetBuilder().addBrokerIds(2);
+            node.admin().alterReassignments(moves.build());
+            await(() -> node.admin()
+                            .listReassignments(ListReassignmentsRequest.getDefaultInstance())
+                            .getReassignmentsCount()
+                    == 0);
             assertEquals(written, records(client, "orders"));
         }
     }
@@ -119,8 +140,16 @@ class SwitchOffTest {
             assertEquals(100, missing(node));
             write(client, "orders", 0, 1);
 
+            alter(node, OFF);
+            client.admin().deleteTopic("orders");
+            assertEquals(
+                    List.of(),
+                    restore(client, RestoreOptions.deletedTopic("orders")).problems());
             limit(node, 1_000_000);
             await(() -> missing(node) == 0);
+            assertTrue(isArchived(node), "a restore cancels a pending switch-off");
+            alter(node, OFF);
+            assertFalse(isArchived(node));
         }
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.admin;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataClient;
@@ -19,6 +20,7 @@ import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
+import io.weirlog.server.request.ArchiveWaitLimit;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.status.BrokerObservations;
@@ -93,7 +95,7 @@ public final class AdminApi {
     }
 
     public ServerServiceDefinition definition() {
-        return new ServiceBuilder(AdminServiceGrpc.getServiceDescriptor())
+        var service = new ServiceBuilder(AdminServiceGrpc.getServiceDescriptor())
                 .async(AdminServiceGrpc.getCreateTopicMethod(), this::createTopic)
                 .async(AdminServiceGrpc.getDeleteTopicMethod(), this::deleteTopic)
                 .async(AdminServiceGrpc.getAlterTopicMethod(), this::alterTopic)
@@ -110,6 +112,7 @@ public final class AdminApi {
                 .async(AdminServiceGrpc.getDeleteRecordsMethod(), deletions::deleteRecords)
                 .async(AdminServiceGrpc.getSkipLostRecordsMethod(), skips::skip)
                 .build();
+        return ServerInterceptors.intercept(service, new ArchiveWaitLimit());
     }
 
     private CompletableFuture<AlterTopicResponse> alterTopic(AlterTopicRequest request) {

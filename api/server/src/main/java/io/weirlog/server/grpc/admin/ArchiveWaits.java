@@ -6,10 +6,12 @@ import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ArchiveWaitLimit;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.ReplicaDownloads;
@@ -17,19 +19,24 @@ import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Delays the changes of a topic that would lose records which only its disks or only its archive have.
 ///
 /// @param executor may be blocked
-public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, ReplicaDownloads downloads, Executor executor) {
+public record ArchiveWaits(
+        TopicLookup topics,
+        UploadFlushes flushes,
+        ReplicaDownloads downloads,
+        PendingSwitchOffs switchOffs,
+        Executor executor) {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWaits.class);
     private static final long WAIT_MILLIS_MAX = 15_000;
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -85,10 +92,12 @@ public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, ReplicaDow
     }
 
     /// Completes once a change of configs loses no record that the disks should have. Otherwise it fails with a
-    /// retriable problem, and the replicas go on downloading.
+    /// retriable problem, and the replicas go on downloading. A switch-off that the controllers defer never waits.
     CompletableFuture<Void> beforeChange(String name, MetadataCommand.AlterTopicConfigs command) {
-        var key = TopicConfigs.REMOTE_STORAGE_ENABLE;
-        if (!command.set().containsKey(key) && !command.delete().contains(key)) {
+        if (topics.image().archivePrefix().isEmpty()
+                || Stream.of(TopicConfigs.REMOTE_STORAGE_ENABLE, TopicConfigs.CLEANUP_POLICY)
+                        .noneMatch(key -> command.set().containsKey(key)
+                                || command.delete().contains(key))) {
             return CompletableFuture.completedFuture(null);
         }
         var call = Context.current();
@@ -96,25 +105,25 @@ public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, ReplicaDow
                 .thenRunAsync(
                         () -> topics.image()
                                 .topic(name)
-                                .filter(topic -> needsDownloads(topic, command))
+                                .filter(topic -> endsArchiveAtOnce(topic, command))
                                 .flatMap(topic -> downloads.await(topic.id(), time(call), call))
                                 .ifPresent(ArchiveWaits::refuse),
                         executor);
     }
 
-    private boolean needsDownloads(TopicImage topic, MetadataCommand.AlterTopicConfigs command) {
-        if (!TopicConfigs.effective(topic.configs()).isTiered()
-                || topics.image().dryRun(command) instanceof MetadataReply.Rejected) {
-            return false;
-        }
-        var configs = new HashMap<>(topic.configs());
-        configs.keySet().removeAll(command.delete());
-        configs.putAll(command.set());
-        var after = TopicConfigs.effective(configs);
-        return !after.isArchived()
-                && !after.localRetentionBytes().equals(OptionalLong.of(0))
-                && topic.archive().heads().values().stream()
-                        .anyMatch(head -> head.contents().isPresent());
+    private boolean endsArchiveAtOnce(TopicImage topic, MetadataCommand.AlterTopicConfigs command) {
+        var image = topics.image();
+        var configs = SwitchOffRules.requested(topic, command);
+        return !(image.dryRun(command) instanceof MetadataReply.Rejected)
+                && SwitchOffRules.needsDownloads(topic, configs)
+                && !SwitchOffRules.canDefer(image.state(), configs);
+    }
+
+    /// Blocks briefly, so that the archive of a topic with complete replicas is off when the caller gets its answer.
+    void afterChange(String name, Context call) {
+        topics.image()
+                .topic(name)
+                .ifPresent(topic -> switchOffs.await(topic, Collections.min(List.of(time(call), PATIENCE)), call));
     }
 
     private static void refuse(String obstacle) {
@@ -126,12 +135,13 @@ public record ArchiveWaits(TopicLookup topics, UploadFlushes flushes, ReplicaDow
                         + " local.retention.bytes=0 to it to give these records up")));
     }
 
-    /// Leaves most of the deadline for the change, and for the other topics of a Kafka request.
+    /// Leaves most of the deadline for the change.
     private static Duration time(Context call) {
         var deadline = call.getDeadline();
+        long millisMax = ArchiveWaitLimit.cap(WAIT_MILLIS_MAX, call);
         return Duration.ofMillis(
                 deadline == null
-                        ? WAIT_MILLIS_MAX
-                        : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS) / 3, 0, WAIT_MILLIS_MAX));
+                        ? millisMax
+                        : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS) / 3, 0, millisMax));
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.admin;
 
+import io.grpc.Context;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -77,12 +78,15 @@ final class TopicChanges {
             return CompletableFuture.completedFuture(AlterTopicResponse.getDefaultInstance());
         }
         var rights = CallRights.current();
-        return archive.beforeChange(request.getName(), command).thenCompose(_ -> alter(request, command, rights));
+        var call = Context.current();
+        return archive.beforeChange(request.getName(), command)
+                .thenCompose(_ -> alter(request, command, rights, () -> archive.afterChange(request.getName(), call)));
     }
 
     private CompletableFuture<AlterTopicResponse> alter(
-            AlterTopicRequest request, MetadataCommand command, CallRights rights) {
+            AlterTopicRequest request, MetadataCommand command, CallRights rights, Runnable committed) {
         return requests.propose(command, MetadataReply.Done.class, request.getName(), _ -> {
+            committed.run();
             if (namesImporting(request)) {
                 // Writers come as soon as this is answered: a leader that is behind would refuse them for good.
                 topics.image().topic(request.getName()).ifPresent(openings::await);

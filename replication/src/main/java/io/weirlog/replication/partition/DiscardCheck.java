@@ -1,0 +1,58 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.Offset;
+import io.weirlog.log.PartitionLog;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Delays the discard of a log until the store has confirmed its archived records (A9). Replication must work without
+/// the store, so after a deadline the log is copied aside instead, once its disk has room for that.
+///
+/// For the owner thread.
+final class DiscardCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(DiscardCheck.class);
+    private static final long WAIT_MILLIS_MIN = 3_000;
+
+    /// The check downloads the records, so a large log waits longer.
+    private static final long BYTES_PER_MILLI = 20_000;
+
+    enum Verdict {
+        DISCARD,
+        KEEP_COPY,
+        WAIT
+    }
+
+    private final HostServices services;
+    private OptionalLong deadlineMillis = OptionalLong.empty();
+
+    DiscardCheck(HostServices services) {
+        this.services = services;
+    }
+
+    /// @param start where the log is to begin anew
+    Verdict poll(PartitionLog log, Offset start) {
+        if (log.tier().isConfirmedBefore(start)) {
+            reset();
+            return Verdict.DISCARD;
+        }
+        if (deadlineMillis.isEmpty()) {
+            LOG.info(
+                    "{} restarts at {} once the store confirms its records, or they are copied aside",
+                    log.directory(),
+                    start);
+            deadlineMillis =
+                    OptionalLong.of(services.nowMillis() + WAIT_MILLIS_MIN + log.sizeBytes() / BYTES_PER_MILLI);
+        }
+        if (services.nowMillis() < deadlineMillis.getAsLong()
+                || !services.room().mayWrite(log.directory(), log.sizeBytes())) {
+            return Verdict.WAIT;
+        }
+        reset();
+        return Verdict.KEEP_COPY;
+    }
+
+    void reset() {
+        deadlineMillis = OptionalLong.empty();
+    }
+}
