@@ -148,7 +148,11 @@ class ArchivedHistoryTest {
         await(
                 "the archive",
                 () -> Command.run("archive", "list", "-b", nodes.address(1)).exitCode() == 0);
-        return WeirlogClient.builder().bootstrap(nodes.addresses()).build();
+        // The reader must outlast the store's outage, which includes the start of a node.
+        return WeirlogClient.builder()
+                .bootstrap(nodes.addresses())
+                .requestTimeout(PATIENCE)
+                .build();
     }
 
     private void writeUnderKills(ServerProcesses nodes, SeaweedFs store, WeirlogClient client) throws Exception {
