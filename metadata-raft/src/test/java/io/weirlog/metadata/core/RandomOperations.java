@@ -16,6 +16,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RebalanceRequest;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.FeatureRange;
@@ -191,10 +192,12 @@ public final class RandomOperations {
             return new ArchiveRequest.UndeleteTopic(
                     newTopic(ARCHIVED), any(deleted).topic().id());
         }
-        return switch (state.archives().prefix().isEmpty() ? 0 : random.nextInt(6)) {
+        return switch (state.archives().prefix().isEmpty() ? 0 : random.nextInt(9)) {
             case 0 -> new ArchiveRequest.Claim(any(PREFIXES));
             case 1 -> new ArchiveRequest.Adopt(any(PREFIXES));
             case 2 -> new ArchiveRequest.Forget(random.nextLong(state.index() + 1));
+            case 3 -> new ArchiveRequest.Move(state.archives().prefix().orElseThrow(), any(PREFIXES));
+            case 4, 5 -> new ArchiveRequest.RecordRestore(restoreStep(state), Optional.empty());
             default ->
                 new ArchiveRequest.RestoreTopic(
                         newTopic(ARCHIVED),
@@ -203,6 +206,14 @@ public final class RandomOperations {
                         new LeaderEpoch(3),
                         random.nextInt(5_000));
         };
+    }
+
+    private RestoreStep restoreStep(MetadataState state) {
+        var steps = new ArrayList<RestoreStep>();
+        steps.add(new RestoreStep.Begun("old", random.nextInt(1, 3)));
+        steps.add(new RestoreStep.Entries("old", some(List.of(1L, 2L, 3L)), random.nextBoolean()));
+        state.topics().byNames().forEach(topic -> steps.add(new RestoreStep.TopicFinished(topic.id())));
+        return any(steps);
     }
 
     private MetadataCommand aboutTopic(RequestId id, TopicImage topic) {
