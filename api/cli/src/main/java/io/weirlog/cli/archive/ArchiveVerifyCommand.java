@@ -7,7 +7,6 @@ import io.weirlog.cli.support.Progress;
 import io.weirlog.client.Backups;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.OffsetRange;
 import io.weirlog.log.archive.ArchiveCheck;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.server.request.ProblemException;
@@ -159,8 +158,7 @@ final class ArchiveVerifyCommand extends ClientCommand {
         var request = RepairArchiveRequest.newBuilder()
                 .setTopic(lost.getFirst().topic())
                 .setPartition(lost.getFirst().partition().partition());
-        var offsets =
-                lost.stream().map(records -> records.offsets().from().value()).distinct();
+        var offsets = lost.stream().map(BackupFinding.Records::startOffset).distinct();
         try {
             for (var some :
                     offsets.gather(Gatherers.windowFixed(REQUEST_OFFSETS_MAX)).toList()) {
@@ -182,18 +180,16 @@ final class ArchiveVerifyCommand extends ClientCommand {
     /// The store decides what counts as repaired, because it may be another copy than the brokers use.
     private long countRepaired(BackupVerification after, Map<TopicPartition, List<BackupFinding.Records>> lost)
             throws IOException {
-        var repaired = new HashMap<TopicPartition, List<OffsetRange>>();
+        var repaired = new HashMap<TopicPartition, List<BackupFinding.Records>>();
         after.run(
                 partition -> {
-                    var offsets = lost.getOrDefault(partition, List.of()).stream()
-                            .map(BackupFinding.Records::offsets)
-                            .toList();
-                    repaired.put(partition, new ArrayList<>(offsets));
-                    return offsets;
+                    var records = lost.getOrDefault(partition, List.of());
+                    repaired.put(partition, new ArrayList<>(records));
+                    return records.stream().map(BackupFinding.Records::offsets).toList();
                 },
                 finding -> finding.records().filter(_ -> !finding.isWarning()).ifPresent(records -> {
                     streams().report("not repaired: " + finding.text());
-                    Objects.requireNonNull(repaired.get(records.partition())).removeIf(records.offsets()::overlaps);
+                    Objects.requireNonNull(repaired.get(records.partition())).removeIf(records::overlaps);
                 }));
         return repaired.values().stream().mapToLong(List::size).sum();
     }

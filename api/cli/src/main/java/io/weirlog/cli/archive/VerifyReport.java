@@ -94,8 +94,8 @@ final class VerifyReport implements BackupVerification.Listener {
             json.addProperty("topic", records.topic());
             json.addProperty("deleted", records.isDeleted());
             json.addProperty("partition", records.partition().partition());
-            json.addProperty("start_offset", records.offsets().from().value());
-            json.addProperty("end_offset", records.offsets().to().value());
+            json.addProperty("start_offset", records.startOffset());
+            json.addProperty("end_offset", records.endOffset());
         });
         return json;
     }

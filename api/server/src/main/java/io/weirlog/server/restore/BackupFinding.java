@@ -10,7 +10,20 @@ import java.util.Optional;
 /// @param key of the object; empty if it is unknown
 /// @param records that cannot be read as the checkpoint lists them
 public record BackupFinding(boolean isWarning, String key, String problem, Optional<Records> records) {
-    public record Records(String topic, boolean isDeleted, TopicPartition partition, OffsetRange offsets) {}
+    public record Records(String topic, boolean isDeleted, TopicPartition partition, OffsetRange offsets) {
+        public long startOffset() {
+            return offsets.from().value();
+        }
+
+        /// Returns the offset after the last record.
+        public long endOffset() {
+            return offsets.to().value();
+        }
+
+        public boolean overlaps(Records other) {
+            return partition.equals(other.partition) && offsets.overlaps(other.offsets);
+        }
+    }
 
     static BackupFinding problem(String key, String problem) {
         return new BackupFinding(false, key, problem, Optional.empty());
@@ -24,7 +37,7 @@ public record BackupFinding(boolean isWarning, String key, String problem, Optio
     public String text() {
         var place = records.map(lost -> (lost.isDeleted() ? "deleted topic " : "") + lost.topic() + "-"
                 + lost.partition().partition() + ", offsets "
-                + lost.offsets().from().value() + "-" + (lost.offsets().to().value() - 1) + ": ");
+                + lost.startOffset() + "-" + (lost.endOffset() - 1) + ": ");
         return (isWarning ? "warning: " : "") + place.orElse("") + problem;
     }
 }
