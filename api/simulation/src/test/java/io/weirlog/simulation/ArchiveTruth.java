@@ -63,6 +63,14 @@ final class ArchiveTruth {
                         LogContent.visit(batch, Math.max(start(), object.start().value()), end(), records::put)));
     }
 
+    /// An operator chooses a late broker's log after the cluster has left the folder with its earlier records.
+    void leaveInFormerFolder(long logStart) {
+        if (logStart > end()) {
+            lostStart = Math.max(lostStart, Math.min(logStart, lostEnd));
+            release(lostStart);
+        }
+    }
+
     void release(long end) {
         releasedEnd = Math.max(releasedEnd, end);
     }

@@ -65,6 +65,10 @@ final class RecoveryOracle {
         }
     }
 
+    boolean hasExcused() {
+        return hasExcused;
+    }
+
     boolean hasAdoptedLogs() {
         return hasAdoptedLogs;
     }

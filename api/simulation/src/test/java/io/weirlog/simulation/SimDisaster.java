@@ -33,12 +33,21 @@ final class SimDisaster implements Activity {
         // A restore may fall back on any checkpoint, and a cluster that returns writes more.
         if (checkpoints.newestTime().isPresent()
                 && isArchived(image)
+                && !wouldEndArchive(image)
                 && checkpoints.images().allMatch(SimDisaster::isArchived)) {
             first.world.say(() -> "copy of the cluster and the store for the disaster");
             aftermath = Optional.of(new Aftermath(first, SimSite.Copy.of(first), store.copy(), random));
         } else if (!first.isCalm()) {
             first.world.after(200_000, () -> strike(store));
         }
+    }
+
+    /// A cluster that returns completes a pending switch-off, and then has no backup to restore.
+    private boolean wouldEndArchive(MetadataImage image) {
+        return first.plan.archive().orElseThrow().sequel() == Sequel.OLD_CLUSTER_RETURNS
+                && TopicConfigs.effective(
+                                image.topic(ClusterSim.TOPIC).orElseThrow().configs())
+                        .isSwitchingOff();
     }
 
     private static boolean isArchived(MetadataImage image) {

@@ -99,6 +99,15 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
                 cluster.plan.has(Fault.OLDER_NODES), "M6: one history has caused the conflict %s", partition);
         cluster.oracle.recovery.decides(partition.getTopic(), partition.getPartition());
         var log = partition.getLogs(caller.random().nextInt(partition.getLogsCount()));
+        if (!log.hasLogStartOffset() && hasMovedWithoutBroker()) {
+            return;
+        }
+        cluster.tier
+                .filter(_ -> log.getLostHistory()
+                        && hasMovedWithoutBroker()
+                        && partition.getTopic().equals(ClusterSim.TOPIC_NAME))
+                .ifPresent(tier -> tier.truth(new TopicPartition(ClusterSim.TOPIC, partition.getPartition()))
+                        .leaveInFormerFolder(log.getLogStartOffset()));
         call(
                 RecoveryServiceGrpc.getChooseLogMethod(),
                 ChooseLogRequest.newBuilder()
@@ -106,6 +115,14 @@ record SimRecoveryOperator(ClusterSim cluster, SimCaller caller, boolean isImpat
                         .setPartition(partition.getPartition())
                         .setBrokerId(log.getBrokerId())
                         .build());
+    }
+
+    private boolean hasMovedWithoutBroker() {
+        return cluster.oracle.recovery.hasExcused()
+                && MetadataImage.of(cluster.metadata.latest())
+                        .archivePrefix()
+                        .filter(folder -> !folder.equals(SimArchive.PREFIX))
+                        .isPresent();
     }
 
     private void electUncleanly(StoppedPartition partition) {

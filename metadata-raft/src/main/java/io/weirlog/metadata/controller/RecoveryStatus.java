@@ -66,6 +66,14 @@ public record RecoveryStatus(
                 && review.holders().stream().noneMatch(holder -> LogChoice.isLive(image, holder));
     }
 
+    /// Whether a log of another history may still replace the leader's, unless an operator goes on without its broker.
+    /// The recovery that `archive resume` opens awaits all brokers again, although they have no such logs.
+    public static boolean mayReplaceLog(MetadataImage image, PartitionImage partition) {
+        var recovery = image.history().recovery();
+        return (!recovery.awaited().isEmpty() && !recovery.pausesWrites())
+                || !recovery.excused().containsAll(partition.review().foreign());
+    }
+
     /// The effective configs by which the topic deletes records.
     public static Map<String, String> deletingConfigs(TopicImage topic) {
         var configs = TopicConfigs.effective(topic.configs());

@@ -16,11 +16,13 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.controller.LogReview;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.image.History;
+import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.PartitionReview;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +107,25 @@ class HistoryRulesTest extends RecoveryScenario {
                 Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(2))));
 
         assertEquals(Optional.of(new BrokerId(2)), cluster.partition().leader());
+    }
+
+    @Test
+    void theLeadersLogMayBeReplacedUntilAllOthersAreComparedOrExcused() {
+        BooleanSupplier mayBeReplaced = () -> RecoveryStatus.mayReplaceLog(image(), cluster.partition());
+        assertFalse(mayBeReplaced.getAsBoolean());
+        cluster.fence(2);
+        cluster.accepted(command(new HistoryRequest.Open(Optional.of(new HistoryPosition(1, 2, 99)), NOW)));
+        report(1, false, id());
+        report(3, false);
+        assertTrue(mayBeReplaced.getAsBoolean());
+        cluster.accepted(command(new HistoryRequest.Proceed()));
+        assertFalse(mayBeReplaced.getAsBoolean());
+
+        report(2, true, id());
+        cluster.unfence(2);
+        assertTrue(mayBeReplaced.getAsBoolean());
+        review(log(1, 5, 1, 60, 0, 30), log(2, 5, 0, 30));
+        assertFalse(mayBeReplaced.getAsBoolean());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.weirlog.log.archive.Manifest;
 import io.weirlog.log.archive.ObjectReader;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -162,9 +163,16 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
     }
 
     private Optional<Found> continuing(Found found) {
-        return calls.retry(() -> continuesLog(found))
-                ? Optional.of(found)
-                : found.earlier().flatMap(this::continuing);
+        if (calls.retry(() -> continuesLog(found))) {
+            return Optional.of(found);
+        }
+        // The other history's log needs this head if it is chosen, and no head can be taken after the move.
+        if (RecoveryStatus.mayReplaceLog(image, image.partition(found.id()).orElseThrow())) {
+            throw RestoreProblems.refused("two histories have written " + found.topic() + "-"
+                    + found.id().partition()
+                    + ", and the recovery has not compared all its logs: see `weirlog recovery status`");
+        }
+        return found.earlier().flatMap(this::continuing);
     }
 
     /// Two histories use the same leader epochs, so only the last batch that both should have tells them apart.
