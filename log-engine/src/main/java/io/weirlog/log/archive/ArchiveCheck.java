@@ -21,6 +21,9 @@ public final class ArchiveCheck {
     /// So many objects that the listing lacks are also requested, which tells missing ones from damaged ones.
     private static final int PROBES_MAX = 100;
 
+    /// With a request for each block, the store's latency would make deletions slower than uploads.
+    private static final int DELETION_REQUEST_BLOCKS = 4;
+
     public enum Depth {
         /// Compares keys and sizes with the listing. It reads a page only if the listing differs from its digest.
         LISTING,
@@ -44,16 +47,49 @@ public final class ArchiveCheck {
         default void gap(OffsetRange offsets) {}
     }
 
+    @FunctionalInterface
+    private interface BlockCheck {
+        void run(ObjectReader reader) throws IOException;
+    }
+
     private final ObjectStore store;
     private final Manifest.Source source;
     private final Depth depth;
     private final Listener listener;
+    private final BlockCheck blockCheck;
 
     public ArchiveCheck(ObjectStore store, Depth depth, Listener listener) {
+        this(store, depth, listener, reader -> validate(reader, reader.footer().blocks(), 1));
+    }
+
+    private ArchiveCheck(ObjectStore store, Depth depth, Listener listener, BlockCheck blockCheck) {
         this.store = store;
         this.source = Manifest.Source.of(store);
         this.depth = depth;
         this.listener = listener;
+        this.blockCheck = blockCheck;
+    }
+
+    /// Validates the offsets that a log is about to delete from its front. An object is read whole before its first
+    /// records go, because its repair needs them all. Later deletions read only their own blocks.
+    public static void beforeDeletion(ObjectStore store, ArchiveHead head, OffsetRange offsets, Listener listener)
+            throws IOException {
+        BlockCheck check = reader -> {
+            boolean isWhole = !offsets.from().isAfter(reader.footer().start())
+                    || !offsets.from().isAfter(head.start());
+            var blocks = reader.footer().blocks().stream()
+                    .filter(block -> isWhole || offsets.overlaps(new OffsetRange(block.start(), block.end())))
+                    .toList();
+            validate(reader, blocks, DELETION_REQUEST_BLOCKS);
+        };
+        new ArchiveCheck(store, Depth.CONTENT, listener, check).run(head, offsets);
+    }
+
+    private static void validate(ObjectReader reader, List<ObjectFooter.Block> blocks, int requestBlocks)
+            throws IOException {
+        for (int i = 0; i < blocks.size(); i += requestBlocks) {
+            reader.copy(blocks.subList(i, Math.min(blocks.size(), i + requestBlocks)), _ -> {});
+        }
     }
 
     public static List<Loss> losses(ObjectStore store, ArchiveHead head, Depth depth) throws IOException {
@@ -165,9 +201,7 @@ public final class ArchiveCheck {
         private ObjectReader read(ArchivedObject object) throws IOException {
             var reader = ObjectReader.open(store, object);
             if (depth == Depth.CONTENT) {
-                for (var block : reader.footer().blocks()) {
-                    reader.copy(block, _ -> {});
-                }
+                blockCheck.run(reader);
             }
             return reader;
         }

@@ -85,8 +85,18 @@ public final class ObjectReader {
 
     /// Streams a block. Its bytes are valid only if this returns normally.
     public void copy(ObjectFooter.Block block, Sink sink) throws IOException {
-        var crc = new CRC32C();
-        store.getFully(key, block.position(), block.sizeBytes(), new OutputStream() {
+        copy(List.of(block), sink);
+    }
+
+    /// Streams consecutive blocks with one request.
+    void copy(List<ObjectFooter.Block> blocks, Sink sink) throws IOException {
+        var crcs = blocks.stream().map(_ -> new CRC32C()).toList();
+        long sizeBytes =
+                blocks.stream().mapToLong(ObjectFooter.Block::sizeBytes).sum();
+        store.getFully(key, blocks.getFirst().position(), sizeBytes, new OutputStream() {
+            private int index;
+            private int receivedBytes;
+
             @Override
             public void write(int value) throws IOException {
                 write(new byte[] {(byte) value}, 0, 1);
@@ -94,16 +104,28 @@ public final class ObjectReader {
 
             @Override
             public void write(byte[] bytes, int from, int count) throws IOException {
-                crc.update(bytes, from, count);
-                try {
-                    sink.accept(ByteBuffer.wrap(bytes, from, count));
-                } catch (MalformedBatchException e) {
-                    throw damaged(block, "is malformed: " + e.getMessage());
+                for (int at = from; at < from + count; ) {
+                    var block = blocks.get(index);
+                    int length = Math.min(from + count - at, block.sizeBytes() - receivedBytes);
+                    crcs.get(index).update(bytes, at, length);
+                    try {
+                        sink.accept(ByteBuffer.wrap(bytes, at, length));
+                    } catch (MalformedBatchException e) {
+                        throw damaged(block, "is malformed: " + e.getMessage());
+                    }
+                    at += length;
+                    receivedBytes += length;
+                    if (receivedBytes == block.sizeBytes()) {
+                        index++;
+                        receivedBytes = 0;
+                    }
                 }
             }
         });
-        if ((int) crc.getValue() != block.crc()) {
-            throw damaged(block, "has a wrong checksum");
+        for (int i = 0; i < blocks.size(); i++) {
+            if ((int) crcs.get(i).getValue() != blocks.get(i).crc()) {
+                throw damaged(blocks.get(i), "has a wrong checksum");
+            }
         }
     }
 

@@ -35,9 +35,6 @@ public final class ArchiveVerifier {
     private static final int ROUNDS_MAX = 2;
     private static final int REQUESTS_MAX = 100;
 
-    /// With so many threads, a long repair never delays local retention.
-    public static final int THREADS = ROUNDS_MAX + LocalCopyGuard.CHECKS_MAX;
-
     /// @param intervalMillis between a leader's verifications of a partition
     /// @param ownsFolder whether the broker has found the store to be its cluster's
     public record Setup(BrokerId self, UploadConfig uploads, long intervalMillis, BooleanSupplier ownsFolder) {}
@@ -71,13 +68,18 @@ public final class ArchiveVerifier {
     private int rounds;
     private volatile List<ArchiveHealth> health = List.of();
 
-    /// @param workers runs [#THREADS] blocking tasks at once
+    /// @param workers runs [#threads] blocking tasks at once
     public ArchiveVerifier(Setup setup, ArchiveUploader.Ports ports, Executor owner, Executor workers) {
         this.setup = setup;
         this.ports = ports;
         this.owner = task -> ArchiveUploader.submit(owner, task);
         this.workers = task -> ArchiveUploader.submit(workers, task);
         this.guard = new LocalCopyGuard(this, setup, ports, this.owner, this.workers);
+    }
+
+    /// With so many threads, a long repair never delays local retention.
+    public static int threads(UploadConfig uploads) {
+        return ROUNDS_MAX + uploads.checksMax();
     }
 
     public ArchiveGuard guard() {

@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
 /// Lets a replica delete archived records only after this broker has read and validated their objects (A9). The
 /// metadata may be older than the store, and the store may have lost or damaged an object since its upload.
 final class LocalCopyGuard implements ArchiveGuard {
-    static final int CHECKS_MAX = 4;
-
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopyGuard.class);
 
     /// The replica is woken at once, so this only has to outlast a busy disk.
@@ -119,7 +117,7 @@ final class LocalCopyGuard implements ArchiveGuard {
     }
 
     private void startChecks() {
-        while (checks < CHECKS_MAX && !waitingWithFailures.isEmpty()) {
+        while (checks < setup.uploads().checksMax() && !waitingWithFailures.isEmpty()) {
             var next = waitingWithFailures.pollFirstEntry();
             var id = next.getKey();
             var offsets = Objects.requireNonNull(questions.get(id)).offsets();
@@ -143,6 +141,8 @@ final class LocalCopyGuard implements ArchiveGuard {
         double share = Math.min(1, (double) STEP_OBJECTS * setup.uploads().roundBytes() / head.sizeBytes());
         long stepOffsets =
                 1 + (long) (share * (head.end().value() - head.start().value()));
+        // Each step rereads the footers of all that is not deleted yet. Growing steps keep that work linear.
+        stepOffsets = Math.max(stepOffsets, (readEnd.value() - wanted.from().value()) / 3);
         long stepEnd = Math.max(readEnd.value(), head.start().value()) + stepOffsets;
         var offsets = OffsetRange.of(wanted.from().value(), Math.min(wanted.to().value(), stepEnd));
         checks++;
@@ -160,8 +160,7 @@ final class LocalCopyGuard implements ArchiveGuard {
         };
         try {
             if (readEnd.isBefore(offsets.to())) {
-                new ArchiveCheck(ports.store(), ArchiveCheck.Depth.CONTENT, listener)
-                        .run(head, new OffsetRange(readEnd, offsets.to()));
+                ArchiveCheck.beforeDeletion(ports.store(), head, new OffsetRange(readEnd, offsets.to()), listener);
             }
             if (readEnd.isAfter(offsets.from())) {
                 new ArchiveCheck(ports.store(), ArchiveCheck.Depth.FOOTERS, listener)

@@ -23,6 +23,12 @@ public record UploadConfig(
                 new Backoff(200, Math.clamp(intervalMillis, 2_000, 30_000)));
     }
 
+    /// Returns how many checks before a deletion a broker runs at once. With three replicas, it deletes three times as
+    /// much as it uploads.
+    int checksMax() {
+        return 3 * roundsMax;
+    }
+
     /// The period of [ArchiveUploader#tick].
     public long tickMillis() {
         return Math.clamp(intervalMillis / 4, 20, 500);

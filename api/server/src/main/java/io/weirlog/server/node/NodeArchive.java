@@ -153,7 +153,7 @@ final class NodeArchive implements AutoCloseable {
                         self, settings, config.verifyInterval().toMillis(), ownership::isOwner),
                 ports,
                 timer,
-                pool("weirlog-verify-", ArchiveVerifier.THREADS));
+                pool("weirlog-verify-", ArchiveVerifier.threads(settings)));
         verifier = Optional.of(verifying);
         var _ = Scheduler.nowAndEvery(
                 Duration.ofMillis(settings.tickMillis()), timer, "archive-verification", verifying::tick);
