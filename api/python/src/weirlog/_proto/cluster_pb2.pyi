@@ -553,7 +553,7 @@ class ScrubTopicResponse(_message.Message):
     def __init__(self, request_id: _Optional[bytes] = ..., done: bool = ..., brokers: _Optional[_Iterable[_Union[BrokerScrub, _Mapping]]] = ..., silent_brokers: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class TopicArchiveStatus(_message.Message):
-    __slots__ = ["given_up_records", "lag", "lag_bytes", "lag_records", "losses", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "topic", "verification_age", "verification_problem"]
+    __slots__ = ["given_up_records", "lag", "lag_bytes", "lag_records", "losses", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "switching_off", "topic", "verification_age", "verification_problem"]
     GIVEN_UP_RECORDS_FIELD_NUMBER: _ClassVar[int]
     LAG_BYTES_FIELD_NUMBER: _ClassVar[int]
     LAG_FIELD_NUMBER: _ClassVar[int]
@@ -565,6 +565,7 @@ class TopicArchiveStatus(_message.Message):
     PROBLEM_FIELD_NUMBER: _ClassVar[int]
     REPORTED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     SIZE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    SWITCHING_OFF_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     VERIFICATION_AGE_FIELD_NUMBER: _ClassVar[int]
     VERIFICATION_PROBLEM_FIELD_NUMBER: _ClassVar[int]
@@ -579,10 +580,11 @@ class TopicArchiveStatus(_message.Message):
     problem: str
     reported_partitions: int
     size_bytes: int
+    switching_off: bool
     topic: str
     verification_age: _duration_pb2.Duration
     verification_problem: str
-    def __init__(self, topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., reported_partitions: _Optional[int] = ..., lag_records: _Optional[int] = ..., lag_bytes: _Optional[int] = ..., lag: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., overdue_partitions: _Optional[int] = ..., problem: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[PartitionArchiveStatus, _Mapping]]] = ..., losses: _Optional[_Iterable[_Union[ArchiveLoss, _Mapping]]] = ..., verification_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., verification_problem: _Optional[str] = ..., given_up_records: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., reported_partitions: _Optional[int] = ..., lag_records: _Optional[int] = ..., lag_bytes: _Optional[int] = ..., lag: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., overdue_partitions: _Optional[int] = ..., problem: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[PartitionArchiveStatus, _Mapping]]] = ..., losses: _Optional[_Iterable[_Union[ArchiveLoss, _Mapping]]] = ..., verification_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., verification_problem: _Optional[str] = ..., given_up_records: _Optional[int] = ..., switching_off: bool = ...) -> None: ...
 
 class TopicLeaders(_message.Message):
     __slots__ = ["partitions", "topic", "topic_id"]

@@ -247,8 +247,7 @@ final class ArchiveRules {
 
     private static void checkLocalLimit(
             EffectiveConfigs configs, String local, String total, CommandProblems problems) {
-        if (configs.localLimit(local, total).orElse(Long.MAX_VALUE)
-                > configs.limit(total).orElse(Long.MAX_VALUE)) {
+        if (configs.keepsMore(local, total)) {
             problems.add(
                     RejectReason.INVALID_CONFIG,
                     "%s: %s keeps more than %s=%s",

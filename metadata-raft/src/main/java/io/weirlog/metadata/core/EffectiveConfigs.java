@@ -116,6 +116,10 @@ public final class EffectiveConfigs {
         return limit(longValue(local) == -2 ? total : local);
     }
 
+    boolean keepsMore(String local, String total) {
+        return localLimit(local, total).orElse(Long.MAX_VALUE) > limit(total).orElse(Long.MAX_VALUE);
+    }
+
     public Durability durability() {
         return Durability.fromConfig(text(TopicConfigs.DURABILITY)).orElseThrow();
     }

@@ -34,13 +34,23 @@ public final class SwitchOffRules {
         return configs;
     }
 
-    /// Returns the topic's configs with a pending switch-off cancelled.
+    /// Returns the topic's configs with a pending switch-off cancelled. The topic may have got configs meanwhile that
+    /// an archived one must not have; these are reset.
     public static Map<String, String> cancelled(TopicImage topic) {
         var configs = unmarked(topic);
         if (topic.configs().containsKey(PENDING)) {
             configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, "true");
+            configs.remove(LenientConfigs.COPY_DISABLE);
+            capLocalLimit(configs, TopicConfigs.LOCAL_RETENTION_MS, TopicConfigs.RETENTION_MS);
+            capLocalLimit(configs, TopicConfigs.LOCAL_RETENTION_BYTES, TopicConfigs.RETENTION_BYTES);
         }
         return configs;
+    }
+
+    private static void capLocalLimit(Map<String, String> configs, String local, String total) {
+        if (TopicConfigs.effective(configs).keepsMore(local, total)) {
+            configs.put(local, "-2");
+        }
     }
 
     /// Returns whether the requested configs end an archive with records that a replica may lack and should keep.
@@ -75,6 +85,10 @@ public final class SwitchOffRules {
     }
 
     static Decision complete(MetadataState state, TopicImage topic, AlterTopicConfigs command) {
+        if (state.history().recovery().open()) {
+            // The lost history may have cancelled the switch-off, and archived records that no disk has (M6).
+            return HistoryRules.invalid("an archive stays until the recovery has ended");
+        }
         return version(topic).equals(command.set().get(PENDING))
                 ? ArchiveRules.done(
                         state, new MetadataEvent.TopicConfigsChanged(topic.id(), topic.name(), unmarked(topic)))

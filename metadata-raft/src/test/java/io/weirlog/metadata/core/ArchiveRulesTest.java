@@ -13,6 +13,7 @@ import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
+import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
@@ -128,6 +129,25 @@ class ArchiveRulesTest {
         cluster.accepted(alter(Map.of("local.retention.bytes", "0")));
 
         assertEquals(Optional.empty(), cluster.topic().archiveHead(0));
+    }
+
+    @Test
+    void aRecoveryHoldsAPendingSwitchOff() {
+        switchOffAtLevelFour();
+        cluster.accepted(
+                new MetadataCommand.AlterHistory(Commands.request(), new HistoryRequest.Open(Optional.empty(), 0)));
+        assertEquals(
+                RejectReason.INVALID_RECOVERY, cluster.rejection(completion()).reason());
+    }
+
+    @Test
+    void aRestoreDropsTheConfigsOfAPendingSwitchOffThatContradictAnArchive() {
+        switchOffAtLevelFour();
+        cluster.accepted(alter(Map.of("local.retention.ms", "9000", "retention.ms", "5000")));
+        cluster.accepted(alter(Map.of("local.retention.bytes", "7000", LenientConfigs.COPY_DISABLE, "true")));
+        var configs = SwitchOffRules.cancelled(cluster.topic());
+        cluster.accepted(Commands.create("restored", 1, 2, configs));
+        assertEquals("7000", configs.get("local.retention.bytes"));
     }
 
     @Test

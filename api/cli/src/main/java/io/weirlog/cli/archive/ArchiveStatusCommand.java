@@ -57,6 +57,10 @@ final class ArchiveStatusCommand extends ClientCommand {
         archive.getBrokersList().stream()
                 .filter(broker -> broker.getDownloadRecords() > 0)
                 .forEach(broker -> parts.add(downloads(broker)));
+        archive.getTopicsList().stream()
+                .filter(TopicArchiveStatus::getSwitchingOff)
+                .forEach(one -> parts.add("Topic " + one.getTopic() + " is switching its archive off. That waits until"
+                        + " all replicas are present and complete, and no recovery is open."));
         if (archive.getOmittedTopics() > 0) {
             parts.add("Not shown: " + Quantities.count(archive.getOmittedTopics(), "topic") + " with less lag.");
         }
@@ -170,6 +174,7 @@ final class ArchiveStatusCommand extends ClientCommand {
         json.addProperty("lag_bytes", topic.getLagBytes());
         json.addProperty("lag_seconds", topic.getLag().getSeconds());
         json.addProperty("state", state(topic));
+        json.addProperty("switching_off", topic.getSwitchingOff());
         json.addProperty("verification_age_seconds", topic.getVerificationAge().getSeconds());
         json.addProperty("given_up_records", topic.getGivenUpRecords());
         json.add("losses", Json.array(topic.getLossesList(), ArchiveRepairCommand::lossJson));

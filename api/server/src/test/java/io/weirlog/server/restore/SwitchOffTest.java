@@ -105,7 +105,10 @@ class SwitchOffTest {
 
             Files.move(away, scene.root());
             await(() -> missing(node) == 0);
-            assertTrue(isArchived(node));
+            assertTrue(client.admin()
+                    .describeArchive(Optional.empty())
+                    .getTopics(0)
+                    .getSwitchingOff());
             cluster.start(2);
             await(() -> !isArchived(node));
             var moves = AlterReassignmentsRequest.newBuilder();

@@ -53,6 +53,7 @@ record ArchiveDescriptions(TopicLookup topics, BrokerReports reports) {
         var heads = topic.archive().heads();
         var status = lags.getOrDefault(topic.name(), TopicArchiveStatus.getDefaultInstance()).toBuilder()
                 .setTopic(topic.name())
+                .setSwitchingOff(PendingSwitchOffs.isPending(topic))
                 .setPartitionCount(topic.partitions().size())
                 .setSizeBytes(heads.values().stream()
                         .mapToLong(ArchiveHead::sizeBytes)

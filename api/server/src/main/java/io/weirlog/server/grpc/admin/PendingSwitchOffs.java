@@ -71,7 +71,7 @@ public final class PendingSwitchOffs implements MetadataListener {
         }
     }
 
-    private static boolean isPending(TopicImage topic) {
+    static boolean isPending(TopicImage topic) {
         return TopicConfigs.effective(topic.configs()).isSwitchingOff();
     }
 
@@ -114,6 +114,7 @@ public final class PendingSwitchOffs implements MetadataListener {
     private boolean mayComplete(TopicImage topic) {
         var image = topics.image();
         return isPending(topic)
+                && !image.isRecovering()
                 && topic.partitions().stream()
                         .filter(one -> topic.archiveHead(one.partition())
                                 .flatMap(ArchiveHead::contents)
