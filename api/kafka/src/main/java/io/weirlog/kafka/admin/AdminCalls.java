@@ -5,6 +5,7 @@ import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.request.ArchiveWaitLimit;
 import io.weirlog.v1.AccessServiceGrpc;
@@ -14,6 +15,7 @@ import io.weirlog.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.weirlog.v1.AlterSettingsRequest;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;
+import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.QuorumServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc.QuorumServiceBlockingStub;
 import io.weirlog.v1.SettingsServiceGrpc;
@@ -22,6 +24,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -52,10 +55,13 @@ final class AdminCalls {
     /// Waits for the archive leave half of the time to the changes themselves.
     private final Deadline archiveDeadline;
 
-    private AdminCalls(Channel services, Deadline deadline) {
+    private volatile boolean hasFailedUpload;
+
+    AdminCalls(Channel services, Deadline deadline) {
         this.services = services;
         this.deadline = deadline;
-        this.archiveDeadline = Deadline.after(deadline.timeRemaining(TimeUnit.MILLISECONDS) / 2, TimeUnit.MILLISECONDS);
+        this.archiveDeadline =
+                deadline.offset(-deadline.timeRemaining(TimeUnit.MILLISECONDS) / 2, TimeUnit.MILLISECONDS);
     }
 
     /// @param timeoutMillis how long the client waits; 0 or less if it does not say
@@ -96,6 +102,25 @@ final class AdminCalls {
     <A> A askQuorum(Function<QuorumServiceBlockingStub, A> call) {
         return translated(
                 () -> call.apply(QuorumServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
+    }
+
+    /// Deletes a topic. The common limit of waits applies only once an upload has failed, because it would drop records
+    /// that a working store takes.
+    void deleteTopic(DeleteTopicRequest.Builder request) {
+        if (hasFailedUpload) {
+            ask(service -> service.deleteTopic(request.build()));
+            return;
+        }
+        if (archiveDeadline.isExpired()) {
+            // A deletion with an id outlasts its call, so the nearing deadline does not shorten its upload.
+            request.setRequestId(Uuids.bytes(UUID.randomUUID()));
+        }
+        var answer = translated(() -> AdminServiceGrpc.newBlockingStub(services)
+                .withDeadline(deadline)
+                .deleteTopic(request.build()));
+        if (!answer.getArchiveProblem().isEmpty()) {
+            hasFailedUpload = true;
+        }
     }
 
     private static <A> A translated(Supplier<A> call) {

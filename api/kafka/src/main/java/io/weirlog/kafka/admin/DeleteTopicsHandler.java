@@ -101,7 +101,7 @@ public final class DeleteTopicsHandler extends BrokerHandler<DeleteTopicsRequest
         }
         var found = topics.image().topic(request.getName()).map(TopicImage::id);
         try {
-            calls.ask(service -> service.deleteTopic(request.build()));
+            calls.deleteTopic(request);
         } catch (InconsistentTopicIdException e) {
             // Another client has deleted the topic meanwhile, and created another one.
             throw Errors.UNKNOWN_TOPIC_ID.exception(e.getMessage());
