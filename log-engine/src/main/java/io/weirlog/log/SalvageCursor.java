@@ -61,7 +61,7 @@ final class SalvageCursor {
         this.nextOffset = segment.baseOffset();
     }
 
-    /// Begins at a batch whose position and base offset an index entry confirms.
+    /// Continues at a batch whose position and base offset are known.
     void seek(int position, long baseOffset) {
         next = position;
         nextOffset = baseOffset;
@@ -109,6 +109,25 @@ final class SalvageCursor {
     /// The bytes that the last step has passed.
     int sizeBytes() {
         return next - at;
+    }
+
+    /// The position at which the last step has begun.
+    int position() {
+        return at;
+    }
+
+    /// Whether the file has this batch at a position, with one wrong bit at most.
+    boolean hasCopyAt(long position, RecordBatch batch) throws IOException {
+        if (position + batch.sizeBytes() > end || !window.load((int) position, batch.sizeBytes())) {
+            return false;
+        }
+        var stored = window.slice((int) position, batch.sizeBytes());
+        var sound = batch.slice();
+        var wrongBits = 0;
+        for (var i = 0; i < batch.sizeBytes() && wrongBits <= 1; i++) {
+            wrongBits += Integer.bitCount((stored.get(i) ^ sound.get(i)) & 0xff);
+        }
+        return wrongBits <= 1;
     }
 
     /// Whether the walk has passed all bytes. It stops earlier at a torn end.

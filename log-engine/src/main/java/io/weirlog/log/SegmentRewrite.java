@@ -7,6 +7,7 @@ import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Writes one segment anew, in steps: its own sound batches, and those of a patch within the patch's ranges.
@@ -30,6 +31,10 @@ final class SegmentRewrite implements AutoCloseable {
     private boolean hasOwn;
     private boolean ownHasEnded;
     private boolean hasSeenEnd;
+    private Optional<OffsetRange> lastHole = Optional.empty();
+    /// Where the old segment had the next batch of `lastHole`.
+    private long holePosition;
+
     private long nextOffset;
     private boolean finished;
     private boolean installed;
@@ -81,6 +86,7 @@ final class SegmentRewrite implements AutoCloseable {
             } else if (nextOfPatch != null
                     && (!hasOwn || nextOfPatch.baseOffset() < own.batch().baseOffset())) {
                 add(nextOfPatch);
+                findTailAfter(nextOfPatch);
                 nextOfPatch = null;
             } else if (hasOwn) {
                 add(own.batch());
@@ -98,6 +104,8 @@ final class SegmentRewrite implements AutoCloseable {
             return 0;
         }
         var hole = own.hole();
+        lastHole = hole;
+        holePosition = own.position();
         hasSeenEnd = hole.isEmpty() || (hasTail && own.holeEndsWithFile());
         if (hole.isEmpty()) {
             var batch = OffsetRange.of(own.batch().baseOffset(), own.batch().nextOffset());
@@ -107,6 +115,24 @@ final class SegmentRewrite implements AutoCloseable {
             throw new CorruptLogException(old.file(), hole.get());
         }
         return own.sizeBytes();
+    }
+
+    /// A hole before a torn tail seems to reach the end of the file. The supplied batches show where it really ends.
+    /// Damage of more than a bit in the last of them may continue into acknowledged batches, so it proves nothing.
+    private void findTailAfter(RecordBatch supplied) throws IOException {
+        if (!hasTail
+                || hasSeenEnd
+                || lastHole.filter(hole -> hole.contains(new Offset(supplied.baseOffset())))
+                        .isEmpty()) {
+            return;
+        }
+        var position = holePosition;
+        holePosition += supplied.sizeBytes();
+        if (supplied.nextOffset() == offsets.to().value() && own.hasCopyAt(position, supplied)) {
+            own.seek(Math.toIntExact(holePosition), supplied.nextOffset());
+            ownHasEnded = false;
+            hasSeenEnd = true;
+        }
     }
 
     private int advancePatch() throws IOException {

@@ -53,6 +53,11 @@ final class SegmentWindow {
         return RecordBatch.at(buffer, position - bufferAt);
     }
 
+    /// The loaded bytes from a position on; valid until the next load.
+    ByteBuffer slice(int position, int bytes) {
+        return buffer.slice(position - bufferAt, bytes);
+    }
+
     /// Adds the bytes between two positions to a checksum; false if they cannot be read.
     boolean addTo(CRC32C crc, int from, int to) throws IOException {
         for (var at = from; at < to; ) {

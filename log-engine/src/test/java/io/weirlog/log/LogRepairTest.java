@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// One log repairs another (L3).
 class LogRepairTest {
@@ -266,6 +267,38 @@ class LogRepairTest {
 
                 assertTrue(segment.keepsTail());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void oneWrongBitBeforeATornTailHidesNoBatch(int wrongBits) throws IOException {
+        var sound = FaultyStorage.ofOneThread(1);
+        var disk = FaultyStorage.ofOneThread(2);
+        written(disk).close();
+        CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
+        for (var bit = 0; bit < wrongBits; bit++) {
+            flip(disk, 3, BatchFormat.CRC_AT, bit);
+        }
+        try (var file = disk.openForWrite(FIRST)) {
+            file.write(file.sizeBytes(), ByteBuffer.allocate(100));
+        }
+
+        try (var source = written(sound);
+                var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG)
+                        .orElseThrow()) {
+            finish(damaged.repair().verify(EVERYTHING));
+            try (var segment =
+                    damaged.repair().begin(OffsetRange.of(6, 8), new Offset(8)).orElseThrow()) {
+                var answer = source.repair().read(segment.wanted().orElseThrow(), 1);
+                assertTrue(segment.accept(assertInstanceOf(RepairAnswer.Batches.class, answer)));
+                segment.rewrite(1 << 20);
+
+                assertEquals(wrongBits == 1, segment.keepsTail());
+                assertEquals(wrongBits == 1, segment.cutsTail());
+                segment.install();
+            }
+            assertArrayEquals(sound.content(FIRST), disk.content(FIRST));
         }
     }
 
