@@ -79,7 +79,7 @@ record ArchiveTimes(Path folder, String heap, int rounds) {
 
     void start(int objects) throws Exception {
         var time = "start, ms";
-        var requests = "requests for records";
+        var requests = "requests for manifests and records";
         var figures = new Figures(List.of("few", "many"), "few");
         try (var bucket = new DelayedBucket(Duration.ZERO)) {
             var settings = new TreeMap<>(bucket.settings(folder));
@@ -102,7 +102,7 @@ record ArchiveTimes(Path folder, String heap, int rounds) {
                         var sent = bucket.requests().stream().skip(before).toList();
                         figures.add("requests until all partitions answer", name, sent.size());
                         figures.add(requests, name, (double) sent.stream()
-                                .filter(key -> key.contains(".records?"))
+                                .filter(key -> key.contains("/topics/"))
                                 .count());
                     }
                 }
