@@ -17,6 +17,9 @@ final class DiscardCheck {
     /// The check downloads the records, so a large log waits longer.
     private static final long BYTES_PER_MILLI = 20_000;
 
+    /// The partition is unavailable while its new leader waits.
+    private static final long LEADER_WAIT_MILLIS_MAX = 30_000;
+
     enum Verdict {
         DISCARD,
         KEEP_COPY,
@@ -24,10 +27,20 @@ final class DiscardCheck {
     }
 
     private final HostServices services;
+    private final long waitMillisMax;
     private OptionalLong deadlineMillis = OptionalLong.empty();
 
-    DiscardCheck(HostServices services) {
+    private DiscardCheck(HostServices services, long waitMillisMax) {
         this.services = services;
+        this.waitMillisMax = waitMillisMax;
+    }
+
+    static DiscardCheck ofLeader(HostServices services) {
+        return new DiscardCheck(services, LEADER_WAIT_MILLIS_MAX);
+    }
+
+    static DiscardCheck ofFollower(HostServices services) {
+        return new DiscardCheck(services, Long.MAX_VALUE);
     }
 
     /// @param start where the log is to begin anew
@@ -41,8 +54,8 @@ final class DiscardCheck {
                     "{} restarts at {} once the store confirms its records, or they are copied aside",
                     log.directory(),
                     start);
-            deadlineMillis =
-                    OptionalLong.of(services.nowMillis() + WAIT_MILLIS_MIN + log.sizeBytes() / BYTES_PER_MILLI);
+            long waitMillis = Math.min(waitMillisMax, WAIT_MILLIS_MIN + log.sizeBytes() / BYTES_PER_MILLI);
+            deadlineMillis = OptionalLong.of(services.nowMillis() + waitMillis);
         }
         if (services.nowMillis() < deadlineMillis.getAsLong()
                 || !services.room().mayWrite(log.directory(), log.sizeBytes())) {

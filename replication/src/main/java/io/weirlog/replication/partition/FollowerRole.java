@@ -74,7 +74,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         this.published = published;
         this.assignment = assignment;
         this.log = openLog;
-        this.discard = new DiscardCheck(services);
+        this.discard = DiscardCheck.ofFollower(services);
         this.hasRoom = !published.isFailed();
         this.link = services.links().to(assignment.leader().orElseThrow());
         this.follower = new FollowerPartition(

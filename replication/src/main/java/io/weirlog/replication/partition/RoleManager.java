@@ -63,7 +63,7 @@ final class RoleManager implements RoleContext {
         this.published = published;
         this.former = new FormerRoles(lastSession);
         this.work = new LogWork(host, this::limitReached);
-        this.discard = new DiscardCheck(services);
+        this.discard = DiscardCheck.ofLeader(services);
         this.earlyOpens = new EarlyOpens(services);
     }
 
