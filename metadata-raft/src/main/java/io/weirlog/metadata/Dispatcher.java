@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Calls listeners on a thread of its own, so that no listener can delay the thread that has the news.
+/// Calls listeners on a dedicated thread, so that no listener can delay the thread that publishes changes.
 ///
 /// Its lock guards the owner's state. Listeners are called without it.
 public final class Dispatcher implements AutoCloseable {
@@ -47,7 +47,7 @@ public final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /// Returns no calls once it is closed.
+    /// Blocks until calls are due and returns them. Returns an empty list once the dispatcher is closed.
     private List<Runnable> awaitDue(Supplier<List<Runnable>> takeDue) {
         lock.lock();
         try {
@@ -64,7 +64,7 @@ public final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /// Waits until a condition of the owner's state holds; false if the time was not enough.
+    /// Waits until a condition on the owner's state holds. Returns false on timeout.
     public boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
         lock.lock();
         try {

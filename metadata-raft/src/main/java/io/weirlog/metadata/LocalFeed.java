@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 /// Hands the changes that one thread publishes to listeners on another, so that no listener can delay or break
 /// the log.
 ///
-/// Each listener has a bounded queue. If it runs over, the queue is dropped and the listener gets a snapshot
-/// instead, which costs nothing: images are immutable. So does a listener that threw, with the next change.
+/// Each listener has a bounded queue. On overflow the queue is dropped and the listener gets a snapshot instead, which
+/// is cheap because images are immutable. A listener that threw also gets a snapshot, at the next change.
 public final class LocalFeed implements MetadataFeed, AutoCloseable {
     /// Changes kept for a listener that is behind.
     static final int QUEUE_CHANGES_MAX = 1_000;
@@ -54,7 +54,7 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
         return () -> dispatcher.update(() -> queues.remove(queue));
     }
 
-    /// Makes `state` the image, which `events` led to from the image before.
+    /// Publishes `state` as the new image. `events` are the changes since the previous image.
     public void publish(MetadataState state, List<MetadataEvent> events) {
         dispatcher.update(() -> {
             image = MetadataImage.of(state);
@@ -63,7 +63,7 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
         });
     }
 
-    /// Makes `state` the image, whatever was before.
+    /// Replaces the image with `state` and sends every listener a snapshot.
     public void reset(MetadataState state) {
         dispatcher.update(() -> {
             image = MetadataImage.of(state);
@@ -117,7 +117,7 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
         return queues.stream().filter(queue -> queue.due).map(this::take).toList();
     }
 
-    /// Takes all that is due for a listener; to be run without the lock.
+    /// Removes a listener's pending changes and returns the call that delivers them. Run that call without the lock.
     private Runnable take(Queue queue) {
         queue.due = false;
         if (queue.stale) {

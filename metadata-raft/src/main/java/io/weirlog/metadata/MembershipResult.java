@@ -4,9 +4,9 @@ import io.weirlog.common.BrokerId;
 import java.util.List;
 import java.util.Optional;
 
-/// What became of a wish to change who votes.
+/// The result of a request to add or remove a voter.
 public sealed interface MembershipResult {
-    /// The voters are as wished.
+    /// The voter set is as requested.
     record Done(List<BrokerId> voters) implements MembershipResult {
         public Done {
             voters = List.copyOf(voters);
@@ -16,10 +16,10 @@ public sealed interface MembershipResult {
     /// Nothing was changed. The message says what to do.
     record Refused(Reason reason, String message) implements MembershipResult {}
 
-    /// This node does not decide: ask `active`, or look for it again.
+    /// This node is not the active controller. Retry at `active`, or look up the active controller again.
     record NotActive(Optional<BrokerId> active) implements MembershipResult {}
 
-    /// It may have been changed, or may still be: look at the voters, and ask again.
+    /// The change may have been applied or may still be. Check the voter set and retry.
     record Unknown(String message) implements MembershipResult {}
 
     enum Reason {
@@ -28,7 +28,7 @@ public sealed interface MembershipResult {
         TOO_MANY_VOTERS,
         NOT_A_VOTER,
         LAST_VOTER,
-        /// Some voter is silent or far behind, so that the change could leave too few of them.
+        /// A voter is unresponsive or lagging, so the change could cost the quorum its majority.
         QUORUM_AT_RISK,
         /// Another change is not finished.
         CHANGE_UNDER_WAY,

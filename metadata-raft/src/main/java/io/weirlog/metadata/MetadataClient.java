@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 
 /// Proposes commands to the metadata quorum.
 public interface MetadataClient {
-    /// Completes with the machine's answer once the command is committed and applied. A refusal is an answer
-    /// too.
+    /// Completes with the state machine's reply once the command is committed and applied. A rejection is a normal
+    /// reply.
     ///
-    /// Fails only with [MetadataUnavailableException]; if that leaves the outcome open, propose the same
-    /// command again, with the same request id: it is answered as the first time, not done twice.
+    /// Fails only with [MetadataUnavailableException]. If the outcome is unknown, retry with the same request id: a
+    /// duplicate gets the original reply and is not applied twice.
     CompletableFuture<MetadataReply> propose(MetadataCommand command);
 }

@@ -1,6 +1,6 @@
 package io.weirlog.metadata;
 
-/// The metadata as it changes.
+/// Provides the current metadata image and notifies listeners of changes.
 public interface MetadataFeed {
     /// Calls `listener` with a snapshot first, soon and on the feed's own thread, then with all events after
     /// it.
@@ -10,7 +10,7 @@ public interface MetadataFeed {
     /// [MetadataClient]; listeners may hear of it a little later.
     MetadataImage image();
 
-    /// Ends the calls of a listener; one may still be under way when `close` returns.
+    /// Unsubscribes a listener when closed. One callback may still be running when `close` returns.
     interface Subscription extends AutoCloseable {
         @Override
         void close();

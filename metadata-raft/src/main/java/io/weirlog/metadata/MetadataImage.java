@@ -122,7 +122,7 @@ public final class MetadataImage {
         return state.topics().byNamesAfter(name);
     }
 
-    /// The topics that are known to have been deleted (M3). Deletions of long ago are not among them.
+    /// Returns the topics that are known to be deleted (M3). Only a bounded number of recent deletions is kept.
     public Set<TopicId> deletedTopics() {
         return state.topics().deleted().stream()
                 .filter(id -> topic(id).isEmpty())
@@ -152,7 +152,7 @@ public final class MetadataImage {
         return state.brokers().values();
     }
 
-    /// The members of the metadata quorum that made themselves known, in the order of their ids.
+    /// Returns the registered controllers, ordered by id.
     public Collection<ControllerImage> controllers() {
         return state.controllers().values();
     }
@@ -181,8 +181,8 @@ public final class MetadataImage {
                 .orElse(featureLevel());
     }
 
-    /// What the machine would answer to `command` here, with nothing changed: the check before a dry run is
-    /// reported as valid. The index in the answer is only a guess at the one that a real proposal would get.
+    /// Returns the reply that `command` would get in this state, without changing anything. The index in the reply only
+    /// estimates the index of a real proposal.
     public MetadataReply dryRun(MetadataCommand command) {
         return FeatureGate.refusal(featureLevel(), command)
                 .<MetadataReply>map(refusal -> refusal)
@@ -195,17 +195,17 @@ public final class MetadataImage {
         return StopCheck.of(state, broker);
     }
 
-    /// How many in-sync replicas the partition needs to acknowledge records to those that wait for all.
+    /// Returns how many in-sync replicas the partition needs to acknowledge writes with acks=all.
     public int minInSync(TopicImage topic, PartitionImage partition) {
         return StopCheck.minInSync(state, topic, partition);
     }
 
-    /// Where the topic's partitions would go if these brokers were to hold them, and no others.
+    /// Plans the reassignments that spread the topic's partitions over exactly these brokers.
     public ReassignmentPlan planSpread(TopicImage topic, List<BrokerId> brokers) {
         return ReassignmentPlan.spread(state, topic, brokers);
     }
 
-    /// Where all that a broker keeps would go.
+    /// Plans the reassignments that move all replicas off a broker.
     ///
     /// @param growing see [ReassignmentPlan#evacuation]
     public ReassignmentPlan planEvacuation(BrokerId broker, Predicate<TopicImage> growing) {

@@ -20,7 +20,7 @@ public final class MetadataUnavailableException extends RuntimeException {
         this.outage = outage;
     }
 
-    /// There has been no active controller for a while, so that waiting for one is no use.
+    /// Creates an exception for a cluster that has had no active controller for so long that callers should not wait.
     public static MetadataUnavailableException outage(String message, boolean outcomeKnownNotApplied) {
         return new MetadataUnavailableException(message, outcomeKnownNotApplied, true, null);
     }
@@ -31,7 +31,7 @@ public final class MetadataUnavailableException extends RuntimeException {
         return outcomeKnownNotApplied;
     }
 
-    /// Whether the controllers have been away for a while, rather than busy or about to elect another leader.
+    /// Whether the controllers have been unavailable for a while, rather than busy or electing a new leader.
     public boolean isOutage() {
         return outage;
     }

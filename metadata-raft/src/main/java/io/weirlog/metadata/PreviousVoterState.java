@@ -2,12 +2,12 @@ package io.weirlog.metadata;
 
 /// The state that an earlier run of a node left in its metadata directory.
 public enum PreviousVoterState {
-    /// Nothing: the node never took part in a quorum.
+    /// The node never took part in a quorum.
     NONE,
-    /// That of a node that waited to be added to a quorum, and never received anything from it.
+    /// The node was waiting to be added to a quorum, and never received anything from it.
     NEVER_ADDED,
-    /// The log of a voter, or of a node that waits for its vote, as far as the folder can tell.
+    /// The directory holds the log of a voter, or of a node that is catching up to become one.
     VOTER,
-    /// That of a voter that the quorum removed.
+    /// The node was a voter and has been removed from the quorum.
     REMOVED
 }

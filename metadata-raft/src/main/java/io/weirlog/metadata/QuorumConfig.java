@@ -11,13 +11,12 @@ import java.util.UUID;
 
 /// How a node takes part in the metadata quorum.
 ///
-/// @param directory the quorum's own, made if it is missing
-/// @param voters those who form the quorum at the very first start, the same list on each of them, with the
-///     names and ports by which they find each other. Use names that move with the node: the address of a voter
-///     never changes. From then on the log says who votes, whatever stands here. A node that is not among them
-///     joins: it starts empty, and waits to be added.
+/// @param directory used only by the quorum; created if missing
+/// @param voters the initial voters and their addresses, identical on each of them. Use stable host names, because a
+///     voter's address never changes. After the first start the Raft log defines the voters and overrides this list. A
+///     node that is not listed starts empty and waits to be added.
 /// @param bind where to listen for the other voters; port 0 takes any free one, which only a single voter can do
-/// @param tls how the connections between voters are secured; absent: they are not
+/// @param tls the TLS settings for connections between voters; empty for plain text
 public record QuorumConfig(
         Path directory,
         UUID clusterId,
@@ -26,7 +25,7 @@ public record QuorumConfig(
         Endpoint bind,
         Tuning tuning,
         Optional<QuorumTls> tls) {
-    /// Without TLS.
+    /// Creates a configuration without TLS.
     public QuorumConfig(
             Path directory, UUID clusterId, BrokerId nodeId, List<Voter> voters, Endpoint bind, Tuning tuning) {
         this(directory, clusterId, nodeId, voters, bind, tuning, Optional.empty());
@@ -34,7 +33,7 @@ public record QuorumConfig(
 
     public record Voter(BrokerId id, Endpoint address) {}
 
-    /// @param electionMillis a voter that hears no leader stands for election after half of it to all of it
+    /// @param electionMillis a voter starts an election after hearing from no leader for 50 to 100 percent of this time
     /// @param flushMillis a leader hands over if an entry takes longer to reach its disk, and the others are faster
     public record Timeouts(int electionMillis, int flushMillis) {
         public static final Timeouts DEFAULT = new Timeouts(400, 1_500);
@@ -42,7 +41,7 @@ public record QuorumConfig(
 
     /// @param snapshotEntries log entries between two snapshots
     /// @param logSegmentBytesMax size at which the log begins a new file
-    /// @param proposalTimeout how long a proposal may take before its outcome is given up on
+    /// @param proposalTimeout how long to wait for the outcome of a proposal
     /// @param stateCheckEntries log entries between two comparisons of the voters' states
     public record Tuning(
             long snapshotEntries,
@@ -76,7 +75,7 @@ public record QuorumConfig(
         require(isAlone(nodeId, voters) || bind.port() != 0, "one of several voters needs a fixed port");
     }
 
-    /// Whether the node is not one of those who form the quorum, and so is added to it later.
+    /// Whether this node is not an initial voter, and so must be added to the quorum later.
     public boolean joins() {
         return voters.stream().noneMatch(voter -> voter.id().equals(nodeId));
     }
@@ -90,7 +89,7 @@ public record QuorumConfig(
         return isAlone(nodeId, voters);
     }
 
-    /// A quorum of one node that nobody else talks to.
+    /// Returns the configuration of a single-node quorum that listens on any free port of localhost.
     public static QuorumConfig single(Path directory, UUID clusterId, BrokerId nodeId) {
         var anyPort = new Endpoint("localhost", 0);
         return new QuorumConfig(

@@ -28,8 +28,8 @@ public record QuorumDescription(
 
     /// @param progress known to the active controller only
     public record Member(BrokerId id, Endpoint endpoint, Optional<Progress> progress) {
-        /// Whether it answers and has almost all of the log; false without progress. One that answers and takes no
-        /// entry has none, however short the log is.
+        /// Whether the member responds and has almost the whole log. False if its progress is unknown, or if it has not
+        /// acknowledged any entry, however short the log is.
         public boolean isInSync() {
             return VoterRules.isWell(this);
         }

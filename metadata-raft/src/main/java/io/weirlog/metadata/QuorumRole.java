@@ -2,7 +2,7 @@ package io.weirlog.metadata;
 
 import io.weirlog.common.BrokerId;
 
-/// What a node is in its quorum right now.
+/// A node's current role in the metadata quorum.
 public sealed interface QuorumRole {
     /// The active controller: leads, and has applied everything committed before its term.
     ///
@@ -15,6 +15,6 @@ public sealed interface QuorumRole {
     /// No leader is known, or this node is about to lead.
     record Searching() implements QuorumRole {}
 
-    /// This node is no voter: it was not added yet, or was removed. It waits, and harms nobody.
+    /// This node is not a voter: it has not been added yet, or was removed. It waits without disturbing the quorum.
     record NotVoter() implements QuorumRole {}
 }

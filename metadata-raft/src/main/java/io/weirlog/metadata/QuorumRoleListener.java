@@ -1,9 +1,9 @@
 package io.weirlog.metadata;
 
-/// Told of what this node is in its quorum: first at once, then after each change, by one thread.
+/// Receives this node's role in the quorum: once on subscription, then after each change, always on one thread.
 ///
-/// A role that lasted shorter than the call before it took may be left out: a listener that was active in one
-/// term and now hears of another was not active in between. When it hears that it is active, this node's
+/// A role that begins and ends while the previous callback is running may be skipped. So two consecutive active roles
+/// with different terms mean that the node was not active in between. When the active role is delivered, this node's
 /// images include everything that was committed before that term.
 @FunctionalInterface
 public interface QuorumRoleListener {

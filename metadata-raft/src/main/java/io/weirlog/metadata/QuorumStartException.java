@@ -9,16 +9,16 @@ public final class QuorumStartException extends Exception {
     public enum Reason {
         /// The folder cannot be made, read or written.
         FOLDER_UNUSABLE,
-        /// Another process, or another quorum in this one, has the folder.
+        /// The directory is locked by another process, or by another quorum in this process.
         FOLDER_IN_USE,
         FOLDER_OF_OTHER_CLUSTER,
         FOLDER_OF_OTHER_NODE,
-        /// The file that says whose folder it is cannot be read, or is missing beside a Raft log.
+        /// The directory's identity file is unreadable, or is missing although there is a Raft log.
         IDENTITY_DAMAGED,
         /// This voter had state once and it is gone. It must not vote again: it may have promised its vote to
         /// another, or have acknowledged entries that it lost.
         VOTER_STATE_GONE,
-        /// The quorum removed this voter; what it holds is of the past.
+        /// This voter was removed from the quorum, so its state is stale.
         REMOVED_FROM_QUORUM,
         /// The log or the snapshot does not pass its checks.
         STATE_DAMAGED,

@@ -4,12 +4,12 @@ import java.util.List;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// How voters know each other: both ends of each TLS connection show a certificate. Each handshake asks anew, so both
-/// managers may change their minds.
+/// The mutual TLS settings for connections between voters. Both managers are consulted on every handshake, so their
+/// certificates may change at run time.
 ///
-/// @param own what this voter shows
-/// @param trust whom it takes for a voter
-/// @param protocols the versions of TLS that are spoken, by the JDK's names
+/// @param own provides this voter's certificate and key
+/// @param trust verifies the certificates of other voters
+/// @param protocols the enabled TLS versions, by their JDK names
 /// @param outgoing whether this voter connects with TLS; its own port accepts TLS in any case
 /// @param admission decides whether that port also accepts plain text
 public record QuorumTls(

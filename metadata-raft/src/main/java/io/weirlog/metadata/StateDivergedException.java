@@ -1,7 +1,7 @@
 package io.weirlog.metadata;
 
-/// This voter's state is not that of the active controller at the same entry of the log (M2): one of the two was
-/// damaged in memory or on disk, or computed otherwise. Nothing can be trusted until it is known which.
+/// This voter's state differs from the active controller's at the same log index (M2). One of them was corrupted in
+/// memory or on disk, or applied a command differently. Neither can be trusted until the faulty one is identified.
 public final class StateDivergedException extends Exception {
     private static final long serialVersionUID = 1;
 

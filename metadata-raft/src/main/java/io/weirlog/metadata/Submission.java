@@ -2,7 +2,7 @@ package io.weirlog.metadata;
 
 import io.weirlog.metadata.command.MetadataReply;
 
-/// What became of a command that was handed to this node.
+/// The outcome of one attempt to submit a command at this node.
 public sealed interface Submission {
     /// Committed and applied.
     record Answered(MetadataReply reply) implements Submission {}

@@ -6,6 +6,6 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface Submitter {
     /// @param command encoded by [io.weirlog.metadata.codec.CommandCodec]
-    /// @return completes always, and normally
+    /// @return a future that always completes, and never exceptionally
     CompletableFuture<Submission> submit(byte[] command);
 }

@@ -10,28 +10,28 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Which changes of the voters are safe: pure decisions on what the active controller sees.
+/// Decides which changes of the voter set are safe. The rules are pure functions of the active controller's view.
 ///
-/// One voter is added or removed at a time, so that each majority of the voters before shares a member with each
-/// majority after. A change must leave a majority that lives, also if one more voter is lost wherever there are
-/// enough of them: so nothing is added and nobody who lives is removed while some other voter is down.
+/// One voter is added or removed at a time, so that every old majority overlaps every new one. A change must leave a
+/// live majority, which survives one more failure if there are enough voters. So while a voter is down, no voter can be
+/// added and no healthy voter removed.
 public final class VoterRules {
-    /// Five, and two more while voters are replaced.
+    /// Allows five voters, plus two more during replacements.
     static final int VOTERS_MAX = 7;
 
-    /// A voter answers each heartbeat, several a second.
+    /// A voter that is silent for longer counts as down. A healthy voter answers several heartbeats a second.
     public static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
-    /// As far behind as a new voter may be when it gets its vote.
+    /// The largest lag of a healthy voter. The same limit applies when a joining node becomes a voter.
     static final long LAG_ENTRIES_MAX = 1_000;
 
     private VoterRules() {}
 
     public sealed interface Result {
-        /// Go on.
+        /// The change is safe.
         record Allowed() implements Result {}
 
-        /// Things are as wished already.
+        /// The voter set is already as requested.
         record Already() implements Result {}
 
         record Forbidden(Reason reason, String message) implements Result {}
@@ -105,7 +105,7 @@ public final class VoterRules {
                 .isPresent();
     }
 
-    /// Whether a voter has not answered in this term, and still has time to. A verdict would then take it for dead.
+    /// Whether some voter has not answered in this term but has not timed out either. The rules would count it as down.
     public static boolean awaitsFirstAnswer(QuorumDescription quorum) {
         return quorum.voters().stream()
                 .flatMap(voter -> voter.progress().stream())

@@ -19,13 +19,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What can be asked of users, tokens, rules and quotas: [MetadataCommand.AlterAccess].
+/// A change of users, tokens, roles, rules or quotas, carried by [MetadataCommand.AlterAccess].
 public sealed interface AccessRequest {
-    /// Changes the credentials of a user, who exists as long as there are any.
+    /// Changes a user's credentials. A user exists as long as it has at least one credential.
     ///
     /// @param expected whether the user may be new
-    /// @param set for these mechanisms
-    /// @param delete of these mechanisms; those that there are none for stay so
+    /// @param set the credentials to add or replace
+    /// @param delete the mechanisms whose credentials to delete; absent ones are ignored
     record AlterUser(
             String user, Expected expected, Map<ScramMechanism, ScramCredential> set, Set<ScramMechanism> delete)
             implements AccessRequest {
@@ -35,25 +35,24 @@ public sealed interface AccessRequest {
         }
     }
 
-    /// What there has to be before a change.
+    /// The precondition of a change: none, that the user does not exist, or that it exists.
     enum Expected {
         ANYTHING,
         NOTHING,
         SOMETHING
     }
 
-    /// Takes away all by which somebody can log in under this name: the password and the tokens. Revokes the
-    /// user's roles too. Rules and quotas stay.
+    /// Deletes the user's password and tokens, and revokes its roles. Rules and quotas are kept.
     record DeleteUser(String user) implements AccessRequest {}
 
     record CreateToken(AccessToken token) implements AccessRequest {}
 
     record RevokeToken(String id) implements AccessRequest {}
 
-    /// Changes rules, all or none.
+    /// Removes and adds rules atomically.
     ///
-    /// @param remove those that are not there stay so; at most `MetadataLimits.RULES_PER_COMMAND_MAX` with `add`
-    /// @param add those that are there already stay so
+    /// @param remove absent rules are ignored; at most `MetadataLimits.RULES_PER_COMMAND_MAX` together with `add`
+    /// @param add existing rules are ignored
     record AlterRules(List<AccessRule> remove, List<AccessRule> add) implements AccessRequest {
         public AlterRules {
             remove = List.copyOf(remove);

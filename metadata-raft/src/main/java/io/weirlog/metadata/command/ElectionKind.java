@@ -1,10 +1,10 @@
 package io.weirlog.metadata.command;
 
-/// What an election is asked for.
+/// The type of a requested leader election.
 public enum ElectionKind {
     /// The preferred leader leads again, if it is in sync and in service.
     PREFERRED,
-    /// A partition that nobody may lead is led by any replica that is there: acknowledged records may be lost, and
-    /// somebody has said so explicitly (R12).
+    /// Elects any live replica if no in-sync or eligible one is available. Acknowledged records may be lost, so this
+    /// needs explicit consent (R12).
     UNCLEAN
 }

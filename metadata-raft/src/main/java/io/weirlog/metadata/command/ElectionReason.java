@@ -2,20 +2,20 @@ package io.weirlog.metadata.command;
 
 /// Why a partition's leader was chosen anew.
 public enum ElectionReason {
-    /// Its preferred leader was to lead again.
+    /// A preferred leader election was requested.
     PREFERRED,
-    /// Somebody asked for a leader at any price (R12).
+    /// An unclean election was requested (R12).
     UNCLEAN,
     /// Its topic's configs allow a leader that they did not allow before.
     CONFIGS_CHANGED,
-    /// One of its replicas, which may be its leader, was let go.
+    /// A reassignment removed a replica, possibly the leader.
     REASSIGNED,
     /// Its leader went out of service.
     LEADER_GONE,
     /// Its leader is about to stop, and another could take over.
     DRAINING,
-    /// Its leader restarted: the former life's epoch must not go on (R1).
+    /// The leader restarted, and must not continue the leader epoch of its previous incarnation (R1).
     NEW_LIFE,
-    /// It had no leader, and somebody who may lead it is there again.
+    /// The partition had no leader, and an electable replica has returned.
     REPLICA_BACK
 }

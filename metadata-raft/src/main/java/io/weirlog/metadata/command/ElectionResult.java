@@ -1,11 +1,11 @@
 package io.weirlog.metadata.command;
 
-/// What became of one partition for which an election was asked.
+/// The result of a requested election for one partition.
 public enum ElectionResult {
     ELECTED,
-    /// The preferred leader leads; or, where an unclean election was asked for, somebody does.
+    /// The preferred leader already leads or, for an unclean election, the partition already has a leader.
     LEADS_ALREADY,
     UNKNOWN_PARTITION,
-    /// The preferred leader is not in sync, out of service or about to stop; or nobody is there who could lead.
+    /// The preferred leader is out of sync, fenced or draining, or no replica is available for an unclean election.
     NOT_AVAILABLE
 }

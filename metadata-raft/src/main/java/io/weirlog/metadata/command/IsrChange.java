@@ -6,11 +6,11 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import java.util.List;
 
-/// The in-sync set that a leader wants for one of its partitions, if nothing has come between. Or the wish of a
-/// replica, the leader or another one, to leave because its log has failed: the set as it is, without the replica.
+/// A leader's compare-and-set request to change a partition's in-sync set. Any replica whose log has failed, leader or
+/// follower, also uses it to leave the set: it sends the current set without itself.
 ///
 /// @param leaderEpoch of the partition
-/// @param partitionEpoch of the partition as who asks knows it
+/// @param partitionEpoch the partition epoch that the sender knows
 /// @param inSync the whole set wanted, the leader included unless it leaves
 public record IsrChange(TopicPartition partition, LeaderEpoch leaderEpoch, long partitionEpoch, List<Member> inSync) {
     /// @param epoch of the registration that the replica gave with its acknowledgements: it must be the current

@@ -2,14 +2,14 @@ package io.weirlog.metadata.command;
 
 import io.weirlog.common.LeaderEpoch;
 
-/// What became of one [IsrChange].
+/// The result of one [IsrChange].
 public sealed interface IsrResult {
     /// The in-sync set is the one wanted.
     ///
     /// @param leaderEpoch rises if a draining leader has handed over to a replica that joined
     record Altered(LeaderEpoch leaderEpoch, long partitionEpoch) implements IsrResult {}
 
-    /// Nothing was changed: the leader has to follow the metadata and think again.
+    /// Nothing was changed. The leader must catch up with the metadata and decide again.
     record Refused(Reason reason) implements IsrResult {}
 
     /// Why an in-sync set was not changed.
@@ -18,10 +18,10 @@ public sealed interface IsrResult {
         NOT_LEADER,
         STALE_LEADER_EPOCH,
         STALE_PARTITION_EPOCH,
-        /// The set names a broker twice, or one that is no replica; or who asks leaves it, and others with it, or
-        /// nobody in it.
+        /// The set has a duplicate or a broker that is not a replica. Or the sender is leaving the set, and either
+        /// removes other members too or leaves it empty.
         INVALID_IN_SYNC_SET,
-        /// A member is out of service or has restarted, or one is to join that is about to stop (R8).
+        /// A member is fenced or has restarted, or a joining member is draining (R8).
         INELIGIBLE_REPLICA
     }
 }

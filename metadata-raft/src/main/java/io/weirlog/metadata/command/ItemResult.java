@@ -1,12 +1,12 @@
 package io.weirlog.metadata.command;
 
-/// What became of one item of a command that carries many.
+/// The result of one item of a batch command.
 public sealed interface ItemResult {
     record Accepted() implements ItemResult {}
 
-    /// The item changed nothing; the others are not held up by it.
+    /// The item changed nothing. The other items are not affected.
     ///
     /// @param reason of the first problem found
-    /// @param message all problems found, for people
+    /// @param message a human-readable description of all problems found
     record Refused(RejectReason reason, String message) implements ItemResult {}
 }

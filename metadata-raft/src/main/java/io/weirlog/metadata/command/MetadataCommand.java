@@ -16,23 +16,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/// What can be asked of the metadata. A command is plain data from a client or a node: it may be nonsense, and
-/// the machine then refuses it. Time, randomness and defaults are in it already, put there by its proposer, so
-/// that every voter computes the same.
+/// A command for the metadata state machine. Commands are unvalidated data from a client or a node, and the machine
+/// rejects invalid ones. The proposer fills in times, random values and defaults, so that every voter computes the same
+/// result.
 public sealed interface MetadataCommand {
     RequestId requestId();
 
-    /// Makes a broker known, or known again after a restart.
+    /// Registers a new or restarted broker.
     ///
-    /// @param incarnation drawn anew by each start of the broker's process
+    /// @param incarnation a random id that is generated at each start of the broker's process
     /// @param endpoints addresses by the listener's name: `client`, `internal`, `raft`
     /// @param fenced whether the broker stays out of service until it is unfenced
-    /// @param cleanlyStopped the epoch of the life that ended with everything flushed, if the broker has a record
-    ///     of that: only then it is still trusted to have all that it acknowledged (R10, KIP-966)
+    /// @param cleanlyStopped the broker epoch of the last clean shutdown, if the broker has a record of one. It proves
+    ///     that the broker flushed all that it acknowledged (R10, KIP-966)
     /// @param directories the ids of the folders that it keeps its logs in
-    /// @param features the feature levels that it can work at
-    /// @param bootId names the page cache that has kept all that the broker wrote: another one after its machine
-    ///     went down, or a sync failed; empty if that cannot be told
+    /// @param features the feature levels that the broker supports
+    /// @param bootId identifies the page cache that holds the broker's unsynced writes. It changes after a reboot or a
+    ///     failed sync; empty if unknown
     /// @param generations of the directories that could be read, by their ids: see [RecordGeneration]
     /// @param metadataIndex of the newest metadata that the broker had when it asked; empty up to version 0.2.0
     record RegisterBroker(
@@ -79,33 +79,32 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /// Takes a broker out of service: it is gone, or stops right now.
+    /// Fences a broker that has failed or is stopping.
     record FenceBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
-    /// Takes out of service those of these lives of brokers that are in it, all at once: none of them can have
-    /// taken over from another. Fenced one by one, each would seem to have led alone, and the records to be only
-    /// where the last one was.
+    /// Fences several brokers atomically, so that none of them is elected in place of another. If they were fenced one
+    /// by one, the last would appear to be the only replica with all records. Stale epochs and brokers that are already
+    /// fenced are ignored.
     record FenceBrokers(RequestId requestId, List<BrokerLife> lives) implements MetadataCommand {
         public FenceBrokers {
             lives = List.copyOf(lives);
         }
     }
 
-    /// One life of a broker.
+    /// One incarnation of a broker, identified by its broker epoch.
     record BrokerLife(BrokerId id, BrokerEpoch epoch) {}
 
     /// Puts a broker into service, or back into it. This ends a drain too.
     record UnfenceBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
-    /// Begins a controlled shutdown: the broker's leaderships move where another in-sync replica can take over,
-    /// at once or as soon as one can. It stays in sync until it is fenced, so that nothing is acknowledged by
-    /// fewer replicas than need be.
+    /// Begins a controlled shutdown. Each of the broker's leaderships moves as soon as another in-sync replica can take
+    /// over. The broker stays in sync until it is fenced, so that writes keep as many replicas as possible.
     record DrainBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
     /// Ends a drain. A fenced broker stays fenced until the active controller has heard from it.
     record CancelDrain(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
-    /// Changes the cordons of a broker, for this life and the following ones.
+    /// Changes the cordons of a broker. They persist across its restarts.
     record AlterCordon(RequestId requestId, BrokerId brokerId, CordonAction action, List<UUID> directories)
             implements MetadataCommand {
         public AlterCordon {
@@ -113,8 +112,8 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /// Records a generation that one of a broker's directories has stored durably. A later life that registers the
-    /// directory with a lower one has an older copy of it (R10). A recorded generation is never lowered.
+    /// Records a generation that one of a broker's directories has stored durably. If the broker later registers the
+    /// directory with a lower generation, it has an older copy (R10). A recorded generation is never lowered.
     record RecordGeneration(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch, UUID directory, long generation)
             implements MetadataCommand {}
 
@@ -156,10 +155,10 @@ public sealed interface MetadataCommand {
     /// Forgets a fenced broker that holds no replicas.
     record UnregisterBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
-    /// Changes the in-sync sets of partitions that one broker leads, or takes it out of those of its partitions whose
-    /// logs have failed: each by a compare-and-set of its own (R9).
+    /// Changes the in-sync sets of partitions that a broker leads, or removes the broker from those of partitions whose
+    /// logs have failed. Each change is a separate compare-and-set (R9).
     ///
-    /// @param leader who asks
+    /// @param leader the requesting broker
     /// @param leaderBrokerEpoch of its registration
     /// @param changes at most `MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX`
     record AlterIsr(RequestId requestId, BrokerId leader, BrokerEpoch leaderBrokerEpoch, List<IsrChange> changes)
@@ -172,8 +171,8 @@ public sealed interface MetadataCommand {
     /// Elects leaders for these partitions, if that is needed and can be done.
     ///
     /// @param partitions at most `MetadataLimits.ELECTIONS_PER_COMMAND_MAX`
-    /// @param candidates who is to lead a partition after an unclean election, by a look at the logs of its
-    ///     replicas; for a partition without one, the machine takes the first replica that is there
+    /// @param candidates the leaders for unclean elections, chosen by comparing the replicas' logs. For a partition
+    ///     without a candidate, the machine takes the first available replica
     /// @param comparedAt the partition epochs at which the logs were compared; a partition that has changed
     ///     since stays as it is
     record ElectLeaders(
@@ -202,10 +201,11 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /// Moves partitions to other replicas, or calls that off. Each is decided by itself.
+    /// Starts or cancels partition reassignments. Each move succeeds or fails independently.
     ///
     /// @param moves at most `MetadataLimits.MOVES_PER_COMMAND_MAX`
-    /// @param onlySettled refuses another target for what is on its way to one; otherwise the last one counts
+    /// @param onlySettled whether to reject a new target for a partition that is already being reassigned; otherwise
+    ///     the latest target wins
     record AlterReassignments(RequestId requestId, List<ReplicaMove> moves, boolean onlySettled)
             implements MetadataCommand {
         public AlterReassignments {
@@ -248,7 +248,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /// Creates topics, each decided by itself, in order.
+    /// Creates topics in order. Each succeeds or fails independently.
     ///
     /// @param topics at most `MetadataLimits.TOPICS_PER_COMMAND_MAX`
     record CreateTopics(RequestId requestId, List<NewTopic> topics) implements MetadataCommand {
@@ -257,7 +257,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /// Deletes topics, each decided by itself, in order.
+    /// Deletes topics in order. Each succeeds or fails independently.
     ///
     /// @param topics at most `MetadataLimits.TOPICS_PER_COMMAND_MAX`
     record DeleteTopics(RequestId requestId, List<TopicRef> topics) implements MetadataCommand {
@@ -268,7 +268,7 @@ public sealed interface MetadataCommand {
 
     /// Adds partitions to a topic, with its replication factor.
     ///
-    /// @param partitions how many the topic is to have then: more than now
+    /// @param partitions the new total, which must exceed the current number
     /// @param replicas of each partition added, preferred leader first; empty to have them placed
     record CreatePartitions(RequestId requestId, TopicRef topic, int partitions, List<List<BrokerId>> replicas)
             implements MetadataCommand {
@@ -280,19 +280,19 @@ public sealed interface MetadataCommand {
     /// Changes some of a topic's configs; the others stay.
     ///
     /// @param set values by key
-    /// @param delete keys that go back to their defaults; one that has no value of its own stays so
+    /// @param delete the keys to reset to their defaults; keys that are not set are ignored
     record AlterTopicConfigs(RequestId requestId, TopicRef topic, Map<String, String> set, Set<String> delete)
             implements MetadataCommand {
         public AlterTopicConfigs {
-            // Sorted, so that the problems found are always told in the same order.
+            // Sort, so that problems are always reported in the same order.
             set = Collections.unmodifiableMap(new TreeMap<>(set));
             delete = Collections.unmodifiableSet(new TreeSet<>(delete));
         }
     }
 
-    /// Makes a member of the metadata quorum known to all nodes, or known anew after a restart.
+    /// Registers a new or restarted controller, so that all nodes can find it.
     ///
-    /// @param incarnation drawn anew by each start of the node's process
+    /// @param incarnation a random id that is generated at each start of the node's process
     /// @param endpoints addresses by the listener's name: `internal`, `raft`
     record RegisterController(
             RequestId requestId,
@@ -308,17 +308,17 @@ public sealed interface MetadataCommand {
 
     /// Forgets a member that has left the quorum.
     ///
-    /// @param incarnation as it was known: a member that is back since is kept
+    /// @param incarnation the expected incarnation; a controller that has since restarted stays registered
     record UnregisterController(RequestId requestId, BrokerId controllerId, UUID incarnation)
             implements MetadataCommand {}
 
-    /// Lets the cluster work at a higher feature level, which all its nodes must support; there is no way back.
+    /// Raises the cluster's feature level irreversibly. All nodes must support the new level.
     record FinalizeFeatureLevel(RequestId requestId, int level) implements MetadataCommand {}
 
     /// Changes who may do what: a user, a token, rules or a quota.
     record AlterAccess(RequestId requestId, AccessRequest request) implements MetadataCommand {}
 
-    /// Changes nothing. Each voter keeps the hash of its state here, and compares the one that it kept at an
-    /// earlier check with the proposer's: voters that disagree are found out (M2).
+    /// Detects diverged voters without changing the metadata (M2). Each voter records the hash of its state at this
+    /// entry, and compares its hash from an earlier check with the proposer's.
     record CheckState(RequestId requestId, Optional<StateHash> earlier) implements MetadataCommand {}
 }

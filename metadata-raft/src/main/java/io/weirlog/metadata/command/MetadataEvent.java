@@ -20,14 +20,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.pcollections.TreePMap;
 
-/// One change of the metadata. Events carry whole new values: the state evolves by them alone, here and
-/// wherever it is followed (`MetadataState.evolve`).
+/// One change of the metadata. Events carry complete new values. Voters, and the nodes that follow them, change their
+/// state only by applying events (`MetadataState.evolve`).
 public sealed interface MetadataEvent {
     record TopicCreated(TopicImage topic) implements MetadataEvent {}
 
     record TopicDeleted(TopicId id, String name) implements MetadataEvent {}
 
-    /// @param added numbered on from the partitions that there were
+    /// @param added the new partitions, whose numbers continue the existing ones
     record PartitionsCreated(TopicId topicId, String topic, List<PartitionImage> added) implements MetadataEvent {
         public PartitionsCreated {
             added = List.copyOf(added);
@@ -93,7 +93,7 @@ public sealed interface MetadataEvent {
     /// @param next the lowest producer id that is still free
     record ProducerIdsAllocated(long next) implements MetadataEvent {}
 
-    /// @param election present if and only if the leader epoch is new; nobody may have been elected
+    /// @param election present if and only if the leader epoch is new, even if the partition is left without a leader
     record PartitionChanged(TopicId topicId, String topic, PartitionImage partition, Optional<Election> election)
             implements MetadataEvent {}
 

@@ -39,12 +39,12 @@ public sealed interface MetadataReply {
     /// The ids from `first` on, `count` of them.
     record ProducerIdsAllocated(long first, int count, long index) implements MetadataReply {}
 
-    /// Things are as the command wanted them.
+    /// The command was applied, or the state was already as requested.
     record Done(long index) implements MetadataReply {}
 
     /// Nothing was changed.
     ///
     /// @param reason of the first problem found
-    /// @param message all problems found, for people
+    /// @param message a human-readable description of all problems found
     record Rejected(RejectReason reason, String message) implements MetadataReply {}
 }

@@ -13,36 +13,36 @@ public enum RejectReason {
     INVALID_REPLICATION_FACTOR,
     INVALID_CONFIG,
     INVALID_BROKER,
-    /// A bound of `MetadataLimits` on the whole cluster would be passed.
+    /// The command would exceed a limit in `MetadataLimits`.
     LIMIT_EXCEEDED,
     /// The command is larger than `MetadataLimits.COMMAND_BYTES_MAX`. Refused before it is proposed.
     COMMAND_TOO_LARGE,
     BROKER_NOT_FOUND,
-    /// The command is about an earlier life of the broker (R10).
+    /// The command refers to an earlier incarnation of the broker (R10).
     STALE_BROKER_EPOCH,
     /// The broker has to be fenced first.
     BROKER_IN_SERVICE,
-    /// The broker's replicas have to go first.
+    /// The broker's replicas must be moved away first.
     BROKER_HAS_REPLICAS,
     /// An explicit list of replicas does not fit: the wrong number of them, one twice, or one on an unknown broker.
     INVALID_REPLICAS,
     PARTITION_NOT_FOUND,
-    /// The partition is on its way to other replicas than those asked for.
+    /// The partition is already being reassigned to a different target.
     REASSIGNMENT_IN_PROGRESS,
-    /// There is no reassignment to call off.
+    /// There is no reassignment to cancel.
     NO_REASSIGNMENT,
     /// No replica that holds the acknowledged records would be left.
     WOULD_LOSE_RECORDS,
     INVALID_FEATURE_LEVEL,
-    /// A node does not support the feature level that the cluster works at, or is to work at.
+    /// A node does not support the cluster's current or requested feature level.
     UNSUPPORTED_FEATURE_LEVEL,
     INVALID_CONTROLLER,
     CONTROLLER_NOT_FOUND,
-    /// The command is about an earlier life of the controller.
+    /// The command refers to an earlier incarnation of the controller.
     STALE_CONTROLLER_INCARNATION,
     /// The id belongs to another request, which was answered already.
     REQUEST_ID_REUSED,
-    /// The name of somebody is none.
+    /// The user name is invalid.
     INVALID_PRINCIPAL,
     /// A password's or token's hash cannot be used.
     INVALID_CREDENTIALS,

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /// Where one partition is to move.
 ///
-/// @param target the replicas wanted, preferred leader first; empty to call off the move that is under way
+/// @param target the target replicas, preferred leader first; empty to cancel the reassignment in progress
 /// @param plannedAt the partition epoch that the target was derived from. From feature level 4 on it must still hold
 public record ReplicaMove(TopicPartition partition, Optional<List<BrokerId>> target, OptionalLong plannedAt) {
     public ReplicaMove {

@@ -3,8 +3,8 @@ package io.weirlog.metadata.command;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/// Names one request to the metadata: a proposer draws it once and keeps it over retries, so that a command
-/// whose answer was lost is answered again and not done again.
+/// The idempotency key of a metadata command. The proposer generates it once and keeps it across retries, so that a
+/// retry gets the original reply and is not applied again.
 ///
 /// @param owner a hash of the name of the user who chose the value; empty for a node or a client without a login
 public record RequestId(UUID value, OptionalLong owner) {

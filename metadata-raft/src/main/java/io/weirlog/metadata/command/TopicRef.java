@@ -2,8 +2,7 @@ package io.weirlog.metadata.command;
 
 import io.weirlog.common.TopicId;
 
-/// How a command names a topic: by name for people, by id for whoever must not hit a later topic of the same
-/// name.
+/// Identifies a topic by name or by id. Use the id if the command must not affect a later topic of the same name.
 public sealed interface TopicRef {
     record ByName(String name) implements TopicRef {}
 

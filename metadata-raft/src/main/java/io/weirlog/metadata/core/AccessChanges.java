@@ -21,8 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Users, tokens, rules and quotas change as they are asked to, if what comes of it makes sense. Who may ask is decided
-/// by the broker that proposes the change.
+/// Validates and applies changes of users, tokens, rules and quotas. The proposing broker authorizes them.
 final class AccessChanges {
     private AccessChanges() {}
 
@@ -86,7 +85,7 @@ final class AccessChanges {
                 after.isEmpty()
                         ? new AccessEvent.UserDeleted(request.user())
                         : new AccessEvent.UserChanged(new UserCredentials(request.user(), after)));
-        // A thief of the former password may have created them.
+        // Revoke the self-issued tokens, which could have been created with a stolen old password.
         access.tokens(request.user())
                 .filter(AccessToken::selfIssued)
                 .forEach(token -> events.add(new AccessEvent.TokenRevoked(token.id())));

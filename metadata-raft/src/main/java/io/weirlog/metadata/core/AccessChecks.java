@@ -11,11 +11,11 @@ import io.weirlog.metadata.access.ScramMechanism;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What users, tokens, rules and quotas must look like.
+/// Validates users, tokens, rules and quotas.
 public final class AccessChecks {
     private AccessChecks() {}
 
-    /// What is wrong with the name of somebody; empty if it is legal. Almost any character may be in one, since some
+    /// Returns why a user name is invalid, or empty if it is valid. Almost any character is allowed, because some names
     /// come from certificates.
     public static Optional<String> principalProblem(String name) {
         return name.equals(AccessRule.EVERYBODY)
@@ -23,7 +23,8 @@ public final class AccessChecks {
                 : nameProblem("the name of a user", name, MetadataLimits.PRINCIPAL_CHARS_MAX);
     }
 
-    /// What is wrong with the name of a role; empty if it is legal. Providers name groups with slashes and spaces.
+    /// Returns why a role name is invalid, or empty if it is valid. Slashes and spaces are allowed, because identity
+    /// providers use them in group names.
     public static Optional<String> roleProblem(String name) {
         return name.equals(AccessRule.EVERYBODY)
                 ? Optional.of("no role can be called *, which stands for everybody")
@@ -35,7 +36,7 @@ public final class AccessChecks {
         return roleProblem(name).orElse("there is no role " + name + ": see 'weirlog role list'");
     }
 
-    /// What is wrong with a credential; empty if it can be used.
+    /// Returns why a credential is invalid, or empty if it is valid.
     public static Optional<String> problem(ScramMechanism mechanism, ScramCredential credential) {
         if (credential.iterations() < MetadataLimits.SCRAM_ITERATIONS_MIN
                 || credential.iterations() > MetadataLimits.SCRAM_ITERATIONS_MAX) {
@@ -59,7 +60,7 @@ public final class AccessChecks {
                         .formatted(mechanism, mechanism.keyBytes()));
     }
 
-    /// What is wrong with a token; empty if it can be stored.
+    /// Returns why a token is invalid, or empty if it is valid.
     public static Optional<String> problem(AccessToken token) {
         if (token.sha256().length() != AccessToken.HASH_BYTES) {
             return Optional.of("a SHA-256 has %s bytes, not %s"
@@ -72,7 +73,7 @@ public final class AccessChecks {
                                 "a description", token.description(), MetadataLimits.TOKEN_DESCRIPTION_CHARS_MAX));
     }
 
-    /// What is wrong with a rule, and also why it could never apply; empty if it is legal.
+    /// Returns why a rule is invalid or could never match, or empty if it is valid.
     public static Optional<String> problem(AccessRule rule) {
         var type = rule.resource().type();
         if (!type.operations().contains(rule.operation())) {
@@ -104,7 +105,7 @@ public final class AccessChecks {
         return nameProblem("the name of a " + pattern.type(), name, MetadataLimits.RESOURCE_NAME_CHARS_MAX);
     }
 
-    /// Whether a name can begin so that is no legal one itself.
+    /// Whether the pattern is a valid prefix of topic names, although it is not a valid topic name itself.
     private static boolean isPartOfTopicName(ResourcePattern pattern) {
         return pattern.prefix() && (pattern.name().equals(".") || pattern.name().equals(".."));
     }

@@ -107,7 +107,7 @@ final class ArchiveRules {
             }
             int epoch = Math.max(
                     partition.get().leaderEpoch().value(), change.leaderEpoch().value());
-            // A deletion since the search has kept the head's version.
+            // Records may have been deleted since the new head was found. That does not change the head's version.
             var head = topic.orElseThrow()
                     .archiveHead(id.partition())
                     .filter(own -> own.contents().isPresent())

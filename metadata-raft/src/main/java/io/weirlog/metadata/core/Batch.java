@@ -6,8 +6,8 @@ import io.weirlog.metadata.command.MetadataReply;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The items of one command, decided one after the other: each sees what those before it did, and none holds up
-/// another.
+/// Collects the decisions on the items of one command. Each item sees the changes of the earlier ones, and a rejected
+/// item does not affect the others.
 final class Batch {
     private final long index;
     private final List<MetadataEvent> events = new ArrayList<>();
@@ -20,7 +20,7 @@ final class Batch {
         this.index = state.index();
     }
 
-    /// With the items so far.
+    /// Returns the state after the items added so far.
     MetadataState state() {
         return state;
     }

@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
 
-/// What is placed on each broker, kept as topics come and go: counting all partitions anew for each new topic
-/// would make the creation of many topics quadratic. Immutable; derived from the topics, so no snapshot holds
-/// it.
+/// Counts the replicas and preferred leaders of each broker. The counts are updated incrementally, because recounting
+/// for each new topic would make creating many topics quadratic. They are immutable and derived from the topics, so
+/// snapshots omit them.
 final class BrokerLoads {
     static final BrokerLoads EMPTY = new BrokerLoads(TreePMap.empty());
 
@@ -57,7 +57,7 @@ final class BrokerLoads {
     /// How much is placed on a broker.
     ///
     /// @param replicas of all partitions
-    /// @param preferredLeaders partitions that it is first to lead
+    /// @param preferredLeaders the number of partitions whose preferred leader is this broker
     record BrokerLoad(int replicas, int preferredLeaders) {
         static final BrokerLoad NONE = new BrokerLoad(0, 0);
 

@@ -23,12 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Brokers come and go.
+/// Registers, fences, unfences, drains and unregisters brokers.
 final class BrokerRules {
     private BrokerRules() {}
 
-    /// A registration with a new incarnation gets a new epoch: requests of the former life are refused by it
-    /// (R10). The same incarnation keeps its epoch and may correct its addresses.
+    /// Gives a new incarnation a new broker epoch, which fences requests of the previous one (R10). The same
+    /// incarnation keeps its epoch and may correct its addresses.
     static Decision register(MetadataState state, RegisterBroker command) {
         var problems = new CommandProblems();
         check(state, command, problems);
@@ -65,7 +65,7 @@ final class BrokerRules {
         return decision(registered, changes, reply);
     }
 
-    /// A broker that was never here has not lost anything.
+    /// Returns how the previous shutdown affected each partition. A new broker counts as cleanly stopped.
     private static Function<TopicPartition, PreviousShutdown> formerEnd(
             MetadataState state, Optional<BrokerImage> before, RegisterBroker command) {
         return before.map(former -> DirectoryRules.formerEnds(state, former, command))
@@ -80,7 +80,7 @@ final class BrokerRules {
                 broker -> changed(state, broker, broker.with(true, broker.draining()), ElectionReason.LEADER_GONE));
     }
 
-    /// One that is not in the life named, or is out of service, is passed by.
+    /// Skips brokers that are unknown, have another epoch or are already fenced.
     static Decision fenceTogether(MetadataState state, FenceBrokers command) {
         var events = new ArrayList<MetadataEvent>();
         var fenced = new HashSet<BrokerId>();
@@ -161,7 +161,8 @@ final class BrokerRules {
         return broker.fenced() ? ElectionReason.LEADER_GONE : ElectionReason.REPLICA_BACK;
     }
 
-    /// R10: what was decided about one life of a broker must not hit the next.
+    /// Applies `rule` only if the broker epoch is current, so that a command for one incarnation cannot affect the next
+    /// (R10).
     static Decision guarded(MetadataState state, BrokerId id, BrokerEpoch epoch, Function<BrokerImage, Decision> rule) {
         var broker = state.brokers().get(id);
         if (broker == null) {
@@ -178,8 +179,8 @@ final class BrokerRules {
     private static void check(MetadataState state, RegisterBroker command, CommandProblems problems) {
         BrokerId id = command.brokerId();
         var former = state.brokers().get(id);
-        // A killed process has not seen its successor. Its registration would fence that one, and look like an older
-        // copy of its disks.
+        // Reject the delayed registration of a killed process, whose metadata predate its successor. It would fence the
+        // successor, and look like an older copy of its disks.
         if (state.has(Feature.LATE_REGISTRATIONS_ARE_REFUSED)
                 && former != null
                 && !former.incarnation().equals(command.incarnation())

@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /// Collects all problems of one command, so that the sender can correct them at once.
 ///
-/// What is written here becomes a part of the state. Numbers are put into it by `%s`: `%d` takes the digits of the
-/// machine's language, in which voters may differ.
+/// The messages become part of the replicated state. Format numbers with `%s`, because `%d` uses the digits of the
+/// default locale, which may differ between voters.
 final class CommandProblems {
     private final List<String> messages = new ArrayList<>();
     private Optional<RejectReason> first = Optional.empty();
@@ -22,7 +22,7 @@ final class CommandProblems {
         addPassing(reason, message, arguments);
     }
 
-    /// One that may pass without anybody's doing.
+    /// Adds a transient problem, which may resolve itself.
     @FormatMethod
     void addPassing(RejectReason reason, String message, Object... arguments) {
         if (first.isEmpty()) {
@@ -40,7 +40,7 @@ final class CommandProblems {
         return first.map(reason -> new MetadataReply.Rejected(reason, bounded(String.join("; ", messages))));
     }
 
-    /// The same as what the machine decides.
+    /// Returns the rejection as a decision, which is marked as transient if all problems are.
     Optional<Decision> refusal() {
         return rejection().map(rejected -> new Decision(List.of(), rejected, mayPass));
     }
@@ -50,7 +50,7 @@ final class CommandProblems {
         if (message.length() <= max) {
             return message;
         }
-        // A cut between two halves of one character would leave text that cannot be encoded.
+        // Do not split a surrogate pair, because the result could not be encoded.
         int end = Character.isHighSurrogate(message.charAt(max - 2)) ? max - 2 : max - 1;
         return message.substring(0, end) + "…";
     }

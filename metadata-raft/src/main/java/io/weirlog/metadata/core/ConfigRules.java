@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Topics' configs change, and what follows from that for their partitions: a smaller `min.insync.replicas` leaves
-/// nobody eligible beside an in-sync set that is now large enough (R11), and a consent to unclean elections gives
-/// partitions a leader that nobody could lead (R12).
+/// Changes topic configs and updates the affected partitions. Lowering `min.insync.replicas` clears the eligible
+/// replicas if the in-sync set is now large enough (R11). Enabling unclean elections can give leaderless partitions a
+/// leader (R12).
 public final class ConfigRules {
     private ConfigRules() {}
 
-    /// What is wrong with the explicit configs of a topic.
+    /// Validates the explicit configs of a topic.
     static void check(
             MetadataState state, Map<String, String> configs, int replicationFactor, CommandProblems problems) {
         var found = state.has(Feature.LENIENT_CONFIGS)
@@ -82,7 +82,8 @@ public final class ConfigRules {
         } else if (command.set().containsKey(TopicConfigs.MIN_INSYNC_REPLICAS)) {
             check(state, configs, topic.replicationFactor(), problems);
         } else {
-            // One that a reassignment has left above the replication factor stands in the way of nothing else.
+            // Validate only the changed keys. A reassignment may have left min.insync.replicas above the replication
+            // factor, which must not block other changes.
             TopicConfigs.problems(command.set(), state.featureLevel())
                     .forEach(problem -> problems.add(RejectReason.INVALID_CONFIG, "%s", problem));
         }
@@ -99,7 +100,8 @@ public final class ConfigRules {
         return problems.rejection().map(Decision::reject).orElseGet(() -> altered(state, topic, configs));
     }
 
-    /// What records were acknowledged under, and what the files of a log may look like, holds for good.
+    /// Rejects changes that conflict with existing records: another durability or, without lenient configs, the end of
+    /// compaction, which may have left gaps in the log.
     private static void checkKept(
             MetadataState state, Map<String, String> before, Map<String, String> after, CommandProblems problems) {
         var was = TopicConfigs.effective(before);

@@ -9,8 +9,7 @@ import io.weirlog.metadata.image.ControllerImage;
 import java.util.List;
 import java.util.Optional;
 
-/// Members of the metadata quorum make themselves known, so that every node finds them. They vote whether they are
-/// known here or not.
+/// Registers and unregisters controllers, so that every node can find them. Registration does not affect voting.
 final class ControllerRules {
     private ControllerRules() {}
 

@@ -5,9 +5,9 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import java.util.List;
 
-/// What a rule makes of a command: the changes, in order, and the answer.
+/// The result of applying a rule to a command: the events, in order, and the reply.
 ///
-/// @param mayPass whether the command was refused only for what may be otherwise soon, without anybody's doing
+/// @param mayPass whether the command was rejected only for transient reasons
 record Decision(List<MetadataEvent> events, MetadataReply reply, boolean mayPass) {
     Decision {
         events = List.copyOf(events);

@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.pcollections.TreePMap;
 
-/// Records each replica's data directory, so that a lost directory costs the trust in its own replicas only (R10).
+/// Records each replica's data directory, so that after the loss of a directory only its replicas are distrusted (R10).
 /// Nothing is recorded below the level of [Feature#REPLICA_DIRECTORIES].
 final class DirectoryRules {
     private DirectoryRules() {}
@@ -53,7 +53,7 @@ final class DirectoryRules {
                 .orElse(List.of());
     }
 
-    /// What each replica of a returning broker may have lost. One whose directory is unknown may be in the worst one.
+    /// Returns what each replica of a restarted broker may have lost. Assumes the worst if its directory is unknown.
     static Function<TopicPartition, PreviousShutdown> formerEnds(
             MetadataState state, BrokerImage former, RegisterBroker next) {
         var worst = PreviousShutdown.of(state, former, next);

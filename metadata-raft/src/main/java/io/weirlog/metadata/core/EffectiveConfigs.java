@@ -48,7 +48,7 @@ public final class EffectiveConfigs {
         return key;
     }
 
-    /// The value in effect: one of [LenientConfigs] counts as the nearest one in the config's range.
+    /// Returns the effective value. An out-of-range value that [LenientConfigs] accepted is clamped to the range.
     public long longValue(String name) {
         var value = Long.parseLong(text(name));
         return key(name).type() instanceof TopicConfigType.Whole(var min, var max)

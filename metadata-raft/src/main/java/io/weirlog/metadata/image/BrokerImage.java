@@ -11,15 +11,16 @@ import java.util.UUID;
 
 /// A registered broker.
 ///
-/// @param epoch the log index of the registration: a later life of the same broker has a higher one (R10)
+/// @param epoch the log index of the registration, so a later incarnation of the broker has a higher epoch (R10)
 /// @param endpoints addresses by the listener's name: `client`, `internal`, `raft`; in the order of their names
 /// @param fenced a fenced broker is known but leads nothing and is given no replicas
-/// @param draining about to stop: it gives up its leaderships where another can take over, and gets no more
-/// @param incarnation drawn anew by each start of the broker's process
+/// @param draining whether the broker is in controlled shutdown: it hands over leaderships where possible and gets no
+///     new ones
+/// @param incarnation a random id that is generated at each start of the broker's process
 /// @param directories the ids of the folders that it keeps its logs in, in the order of the ids
-/// @param features the feature levels that it can work at
-/// @param bootId names the page cache that keeps what it writes: another one after its machine went down, or
-///     a sync failed; empty if that is not known
+/// @param features the feature levels that the broker supports
+/// @param bootId identifies the page cache that holds the broker's unsynced writes. It changes after a reboot or a
+///     failed sync; empty if unknown
 public record BrokerImage(
         BrokerId id,
         BrokerEpoch epoch,
@@ -63,7 +64,7 @@ public record BrokerImage(
                 id, epoch, rack, endpoints, fenced, draining, incarnation, directories, features, bootId, changed);
     }
 
-    /// This registration with another standing.
+    /// Returns a copy with the given fenced and draining flags.
     public BrokerImage with(boolean nowFenced, boolean nowDraining) {
         return new BrokerImage(
                 id, epoch, rack, endpoints, nowFenced, nowDraining, incarnation, directories, features, bootId, cordon);

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// A member of the metadata quorum as it made itself known: where every node finds it. Who votes is for the
-/// quorum itself to say.
+/// A controller's registration, from which all nodes learn its addresses. The Raft configuration, not this
+/// registration, determines whether it votes.
 ///
 /// @param id of the node
-/// @param incarnation drawn anew by each start of the node's process
+/// @param incarnation a random id that is generated at each start of the node's process
 /// @param endpoints addresses by the listener's name: `internal`, `raft`; in the order of their names
 public record ControllerImage(BrokerId id, UUID incarnation, Map<String, Endpoint> endpoints, FeatureRange features) {
     public ControllerImage {

@@ -12,18 +12,19 @@ import java.util.Optional;
 /// @param partition counts from 0 within its topic
 /// @param replicas distinct; the first is the preferred leader. During a reassignment the original ones, and after
 ///     them those to be added
-/// @param inSyncReplicas in the order of `replicas`; all live while there is a leader, else the last ones that were
-///     in sync. Empty if those lost records by a crash: nobody then leads without an unclean election (R11)
-/// @param leader one of `inSyncReplicas`, or nobody while none of them is available
+/// @param inSyncReplicas in the order of `replicas`. All are live while there is a leader; otherwise these are the last
+///     that were in sync. Empty if those lost records in a crash, and then only an unclean election can choose a leader
+///     (R11)
+/// @param leader one of `inSyncReplicas`; empty while none of them is available
 /// @param leaderEpoch rises with every election (R3)
 /// @param partitionEpoch rises with every change of this image: the guard of compare-and-set changes (R9)
 /// @param eligibleLeaderReplicas left the in-sync set while it was too small to acknowledge more, so they still
 ///     hold all that was acknowledged (KIP-966); disjoint from `inSyncReplicas` (R11)
-/// @param reassignment the move to other replicas that is under way
+/// @param reassignment the reassignment in progress, if any
 /// @param cleanSince no election after the beginning of this leader epoch may have lost committed records (R12). Empty
 ///     until the partition first changes at a feature level that records it
-/// @param lostPower were complete when the partition lost its leader, and have since lost only unsynced records. Empty
-///     while there is a leader, and below feature level 4
+/// @param lostPower the replicas that were complete when the partition lost its leader, and have since lost only
+///     unsynced records. Empty while there is a leader, and below feature level 4
 public record PartitionImage(
         int partition,
         List<BrokerId> replicas,
@@ -101,7 +102,7 @@ public record PartitionImage(
         return reassignment.map(Reassignment::adding).orElseGet(List::of);
     }
 
-    /// The replicas that a reassignment is about to let go.
+    /// The replicas that a reassignment is about to remove.
     public List<BrokerId> removingReplicas() {
         return reassignment.map(Reassignment::removing).orElseGet(List::of);
     }

@@ -6,10 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A partition's move to other replicas, under way (KIP-455). Those to be added fetch the log like all others;
-/// once all of `target` are in sync, the rest is let go.
+/// A partition reassignment in progress (KIP-455). The new replicas fetch the log like any follower. Once all of
+/// `target` are in sync, the other replicas are removed.
 ///
-/// @param original the replicas before the move, and again if it is called off; preferred leader first
+/// @param original the replicas before the reassignment, which a cancellation restores; preferred leader first
 /// @param target the replicas after it, preferred leader first
 public record Reassignment(List<BrokerId> original, List<BrokerId> target) {
     public Reassignment {
@@ -27,7 +27,7 @@ public record Reassignment(List<BrokerId> original, List<BrokerId> target) {
         return original.stream().filter(replica -> !target.contains(replica)).toList();
     }
 
-    /// The replicas while the move is under way.
+    /// Returns the replicas during the reassignment: the original ones, then those being added.
     public List<BrokerId> all() {
         return Stream.concat(original.stream(), adding().stream()).toList();
     }

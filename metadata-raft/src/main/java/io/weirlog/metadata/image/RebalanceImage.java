@@ -29,7 +29,7 @@ public record RebalanceImage(long id, long version, State state, Goal goal, Prog
         }
     }
 
-    /// @param removed the brokers that are to keep nothing
+    /// @param removed the brokers to move all replicas off
     /// @param trigger why `balance.auto` has started it; empty if an operator has
     /// @param baselineMicros the 99th percentile of appends before the start; empty if there were too few
     public record Goal(List<BrokerId> removed, String trigger, long startedMillis, OptionalLong baselineMicros) {
@@ -109,7 +109,7 @@ public record RebalanceImage(long id, long version, State state, Goal goal, Prog
         return progress.note();
     }
 
-    /// Returns the rate of moves that applies now to a broker with this configured one. Empty means no limit.
+    /// Returns the current reassignment throttle of a broker with the given configured rate. Empty means no limit.
     public OptionalLong limit(OptionalLong bytesPerSecond) {
         return isActive()
                 ? LongStream.concat(bytesPerSecond.stream(), progress.slowedBytesPerSecond().stream())

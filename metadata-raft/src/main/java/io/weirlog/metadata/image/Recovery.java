@@ -67,7 +67,7 @@ public record Recovery(boolean open, Cause cause, List<BrokerId> awaited, List<B
         return open && (awaited.contains(broker) || excused.contains(broker));
     }
 
-    /// The broker has reported all its logs, or has left the cluster.
+    /// Stops waiting for a broker that has reported all its logs or has left the cluster.
     public Recovery without(BrokerId broker) {
         return new Recovery(
                 open, cause, BrokerLists.minus(awaited, broker), BrokerLists.minus(excused, broker), adopted);

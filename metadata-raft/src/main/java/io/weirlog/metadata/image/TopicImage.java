@@ -46,13 +46,13 @@ public record TopicImage(
                 : Optional.empty();
     }
 
-    /// This topic with `changed` in the place of the partition of its number, which exists.
+    /// Returns a copy in which `changed` replaces the existing partition with the same number.
     public TopicImage with(PartitionImage changed) {
         return new TopicImage(
                 name, id, ((PVector<PartitionImage>) partitions).with(changed.partition(), changed), configs, archive);
     }
 
-    /// This topic with `added` after its partitions, numbered on from them.
+    /// Returns a copy with `added` appended. Their partition numbers must continue the existing ones.
     public TopicImage plus(List<PartitionImage> added) {
         return new TopicImage(name, id, ((PVector<PartitionImage>) partitions).plusAll(added), configs, archive);
     }
@@ -62,7 +62,7 @@ public record TopicImage(
         return new TopicImage(name, id, partitions, changed, archive);
     }
 
-    /// How many replicas each partition has once all reassignments are through or called off.
+    /// Returns the replica count of the first partition, without the replicas that a reassignment is still adding.
     public int replicationFactor() {
         return partitions.getFirst().settledReplicas().size();
     }
