@@ -22,7 +22,7 @@ import java.util.Optional;
 /// The header is checked before the CRC is computed, the CRC before anything is unpacked, so that garbage costs
 /// little.
 public final class BatchValidator {
-    /// Each has a message of its own.
+    /// Limits the invalid records reported for a batch, because each carries its own message.
     private static final int WRONG_RECORDS_MAX = 1_000;
 
     private BatchValidator() {}
@@ -108,7 +108,7 @@ public final class BatchValidator {
         return Optional.empty();
     }
 
-    /// Its sequence goes on elsewhere, if at all.
+    /// Rejects an imported batch with a producer id or a transaction: its sequence belongs to the source log.
     private static Optional<Invalid> ofAnyProducer(RecordBatch batch) {
         return batch.hasProducer() || batch.isTransactional()
                 ? invalid(Reason.WRONG_PRODUCER, "an imported batch is of no producer and no transaction")
@@ -160,8 +160,8 @@ public final class BatchValidator {
         }
     }
 
-    /// The record that the reader is at, which is wrong, and those after it that are wrong for the same reason, up to
-    /// the first one with another.
+    /// Returns the reader's current invalid record and the later ones that are invalid for the same reason. Stops at
+    /// the first record that is invalid for another reason.
     private static List<WrongRecord> alike(
             Invalid first, RecordReader reader, int firstIndex, BatchLimits limits, TimestampBounds bounds)
             throws MalformedBatchException {

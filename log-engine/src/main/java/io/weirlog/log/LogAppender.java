@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The owner's half of a log: everything that changes it.
+/// Appends batches, starts epochs and rolls segments. Owner thread only.
 ///
-/// The batches of one append go out in one write per segment they touch, as a rule; see [WriteGroup].
+/// An append usually takes one write per segment that it touches; see [WriteGroup].
 final class LogAppender {
     /// 2^64 divided by the golden ratio: products with it differ in their high bits.
     private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
@@ -24,7 +24,7 @@ final class LogAppender {
     private final LogState state;
     private final LogSyncer syncer;
     private final LogProducers producers;
-    /// Null until it is asked for: an idle log shall not have to be read.
+    /// Loaded on first use, so that an idle log is never read.
     private @Nullable OptionalLong activeFirstTimestampMillis;
 
     private final WriteGroup pending = new WriteGroup();
@@ -53,7 +53,7 @@ final class LogAppender {
         return known;
     }
 
-    /// Says that another segment has become the active one, by other means than an append.
+    /// Must be called when the active segment was replaced outside an append, such as by truncation.
     void activeReplaced() {
         activeFirstTimestampMillis = null;
     }
@@ -74,7 +74,7 @@ final class LogAppender {
         state.publish(view.withEpochs(epochs));
     }
 
-    /// Gives the offsets before `end` to batches without records. Does nothing if the log ends there or later.
+    /// Fills the offsets up to `end` with empty batches. Does nothing if the log ends there or later.
     void skipTo(Offset end, LeaderEpoch epoch) throws IOException {
         while (state.view().logEndOffset() < end.value()) {
             var base = state.view().logEndOffset();
@@ -203,9 +203,9 @@ final class LogAppender {
         state.publish(state.view().withEpochs(epochs));
     }
 
-    /// Where compaction has left a gap, the epoch may have begun anywhere in it. Too early a start costs a replica
-    /// that comes back some committed records, which it is sent again; too late a one would vouch for its
-    /// uncommitted ones.
+    /// If compaction has left a gap, the epoch may have started anywhere in it, so this picks the earliest offset. A
+    /// start that is too early only makes a returning replica fetch some committed records again. One that is too late
+    /// would let it keep uncommitted records.
     private static Offset startOfEpoch(RecordBatch first, long endBefore) {
         return new Offset(Math.min(first.baseOffset(), endBefore));
     }
@@ -226,13 +226,13 @@ final class LogAppender {
         }
     }
 
-    /// What has been written so far stays, the rest can be appended another time; unless something of the rest has
-    /// left its traces already.
+    /// Always poisons the log if batches are pending, because the producer table already includes them. Otherwise the
+    /// written batches stay, and a retry of the rest may be possible.
     private IOException failedAppend(IOException failure) {
         return pending.isEmpty() ? state.failed(failure) : state.poison(failure);
     }
 
-    /// Opens what an abort is noted in, before anything else knows of it.
+    /// Opens the transaction index for an abort marker, before the marker changes any state.
     private void openForMarker(RecordBatch batch) throws IOException {
         if (producers.aborts(batch)) {
             writeGroup();
@@ -240,10 +240,10 @@ final class LogAppender {
         }
     }
 
-    /// Tells the table of producers of the batch that was added last. Before it is written, so that the table is
-    /// ahead of the log until the group is out; should that fail, the log is poisoned and the table is of no use.
+    /// Applies the last added batch to the producer table. The table is thus ahead of the log until the group is
+    /// written. If that write fails, the log is poisoned and the table is invalid.
     ///
-    /// @param at where its header is
+    /// @param at the position of the batch's header in the staging buffer
     private void takeProducer(int at) throws IOException {
         var header = RecordBatch.at(pending.staging(), at);
         if (!header.hasProducer()) {
@@ -257,7 +257,7 @@ final class LogAppender {
         var active = state.view().active();
         producers.checksums().add(active.baseOffset(), List.of(aborted.get()));
         if (active.transactions().append(aborted.get())) {
-            // Before the marker is shown: a sync that makes it durable must also sync the new file's name.
+            // Must precede publishing the marker: a sync that covers it must also sync the new file's name.
             syncer.directoryChanged();
         }
     }
@@ -268,7 +268,7 @@ final class LogAppender {
         view.active().openForAppends(view.activeBytes());
     }
 
-    /// Puts a batch after those that wait to be written; returns where its header is in the group's staging memory.
+    /// Adds a batch to the pending write, and returns the position of its header in the staging buffer.
     private int addPending(ByteBuffer batch, long endOffset) throws IOException {
         if (!pending.hasRoomFor(batch)) {
             writeGroup();
@@ -277,7 +277,7 @@ final class LogAppender {
         return pending.add(batch);
     }
 
-    /// Writes what waits, gives it its index entries and shows it to the readers, in this order.
+    /// Writes the pending batches, indexes them and publishes them to readers, in this order.
     private void writeGroup() throws IOException {
         if (pending.isEmpty()) {
             return;
@@ -338,8 +338,8 @@ final class LogAppender {
         return first.isPresent() && maxTimestampMillis - first.getAsLong() > segmentMillis(active.baseOffset());
     }
 
-    /// Closes the active segment by the clock, where no append would: its records have no times, or have waited for
-    /// compaction longer than `max.compaction.lag.ms`.
+    /// Rolls the active segment by wall-clock time in two cases that appends miss: its records have no timestamps, or
+    /// they have waited for compaction longer than `max.compaction.lag.ms`.
     void rollIfOverdue(long nowMillis) throws IOException {
         var view = state.view();
         if (view.activeBytes() > 0 && isOverdue(view, nowMillis)) {
@@ -383,13 +383,13 @@ final class LogAppender {
         return config.rollMillis() - (mixed >>> 1) % jitterMillisMax;
     }
 
-    /// May be called again if a file could not be opened: until the next segment is there nothing is appended.
+    /// May be retried if a file could not be opened. Nothing is appended until the next segment exists.
     private void rollNow() throws IOException {
         var view = state.view();
         view.active().complete(view.activeBytes(), view.logEndOffset());
         producers.snapshot(view);
         var next = Segment.create(context, view.logEndOffset());
-        // Before the segment is shown: a sync that sees it must also sync its name.
+        // Must precede publishing the segment: a sync that sees it must also sync its name.
         syncer.directoryChanged();
         state.publish(view.rolled(next));
         producers.prune(state.view());

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// The threads that compact a node's logs. Each takes the log that needs it most, cleans it, and takes the next.
 ///
-/// A log whose cleaning fails is left alone for [#RETRY_AFTER], with the reason at hand, and stops no other. A log
+/// A log whose cleaning fails is skipped for [#RETRY_AFTER], and the reason is kept. Other logs are unaffected. A log
 /// whose owner is busy waits only for the cleaner's backoff.
 public final class LogCleaner implements AutoCloseable {
     /// A full disk may have got room, a damaged log may have been replaced.
@@ -38,14 +38,14 @@ public final class LogCleaner implements AutoCloseable {
     private volatile Optional<ByteThrottle> throttle;
     private final List<Thread> threads = new ArrayList<>();
 
-    /// Guards what follows. Held for moments only; never while a log is looked at or cleaned.
+    /// Guards the fields below. It is held briefly, never while a log is inspected or cleaned.
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
     private final Map<PartitionLog, Entry> entries = new LinkedHashMap<>();
     private final CleanerCounters counters = new CleanerCounters();
     private double dirtyRatioMax;
-    /// How often somebody asked to look at the logs.
+    /// Counts the requests to check the logs at once.
     private long wakeUps;
     private boolean closing;
 
@@ -91,19 +91,19 @@ public final class LogCleaner implements AutoCloseable {
         return new LogCleaner(config, wallMillis, nanoTime, 0);
     }
 
-    /// Looks after a log from now on, as long as it is one to be compacted.
+    /// Registers a log. It is cleaned whenever its configuration enables compaction.
     public void add(CleanableLog log) {
         locked(() -> {
             entries.put(log.log(), new Entry(log));
-            // A look goes through all logs, and those of a large topic come by the thousand.
+            // Only compacted logs wake the threads: each wake-up checks all logs, and a topic may add thousands.
             if (log.log().config().compacted()) {
                 wakeUps++;
             }
         });
     }
 
-    /// Lets go of a log; on return nobody cleans it any more. Not to be called by its owner's thread, which a cleaning
-    /// may be waiting for.
+    /// Unregisters a log and waits until no thread cleans it. The log's owner thread must not call this, because a
+    /// cleaning may be waiting for that thread.
     public void remove(PartitionLog log) {
         lock.lock();
         try {
@@ -139,7 +139,7 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /// Why logs are left alone, by their names.
+    /// Returns the failure reason of each skipped log, by log name.
     public Map<String, String> uncleanable() {
         lock.lock();
         try {
@@ -202,7 +202,7 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /// The log that is due and the dirtiest, which is the caller's now.
+    /// Claims the dirtiest log that is due for cleaning.
     private Optional<Entry> next() {
         while (true) {
             var best = Optional.<Entry>empty();
@@ -215,7 +215,7 @@ public final class LogCleaner implements AutoCloseable {
                 if (need.isPresent()
                         && !isDeferred(entry)
                         && need.get().isDue(entry.log.log().config().compaction())) {
-                    // What has waited too long goes first.
+                    // Overdue logs go first.
                     var ratio = need.get().dirtyRatio() + (need.get().overdue() ? 1 : 0);
                     if (ratio > bestRatio) {
                         best = Optional.of(entry);
@@ -353,7 +353,7 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /// Keeps to the rate, and ends the cleaning of a log that is to go.
+    /// Throttles a cleaning, and aborts it when its log is removed or the cleaner closes.
     private final class Pace implements CleaningPace {
         private final Entry entry;
         private long pendingBytes;
@@ -389,8 +389,8 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /// Ends what is under way, which leaves the logs as they are, and waits for that. While the logs' owners still
-    /// work: a cleaning may be waiting for one.
+    /// Aborts running cleanings, which leaves the logs intact, and waits for the threads. Call it while the logs'
+    /// owners still run, because a cleaning may be waiting for one.
     @Override
     public void close() {
         locked(() -> closing = true);

@@ -6,8 +6,7 @@ import io.weirlog.record.TimestampType;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// How one topic's logs are kept. Names and defaults are those of Kafka's topic configs, `durability` is
-/// Weirlog's own.
+/// The settings of one topic's logs. Names and defaults follow Kafka's topic configs; `durability` is Weirlog's own.
 ///
 /// @param segmentBytes `segment.bytes`: a segment is closed before it grows past this
 /// @param segmentMillis `segment.ms`: a segment is closed when records come in that are this much younger than
@@ -15,11 +14,11 @@ import java.util.OptionalLong;
 /// @param segmentJitterMillis `segment.jitter.ms`: the most that is taken off `segment.ms`, differing by segment
 /// @param preallocate `preallocate`: a new segment's file has its full size from the start
 /// @param flushMessages `flush.messages`: with page-cache, the records after which the log is synced
-/// @param flushMillis `flush.ms`: with page-cache, the time after which it is
+/// @param flushMillis `flush.ms`: with page-cache, the time after which the log is synced
 /// @param segmentIndexBytes `segment.index.bytes`: room for each of a segment's indexes
 /// @param indexIntervalBytes `index.interval.bytes`: bytes of log between two index entries
 /// @param messageBytesMax `max.message.bytes`: the largest batch, as it is stored
-/// @param decompressedBytesMax what the records of one batch may take once unpacked
+/// @param decompressedBytesMax the maximum size of one batch's records after decompression
 /// @param retentionMillis `retention.ms`; empty: unlimited
 /// @param retentionBytes `retention.bytes`; empty: unlimited
 /// @param fileDeleteDelayMillis `file.delete.delay.ms`: how long a file that has left the log stays on disk
@@ -28,9 +27,9 @@ import java.util.OptionalLong;
 /// @param producerExpirationMillis `producer.id.expiration.ms`: how long a producer is remembered that appends nothing
 /// @param deleting whether `cleanup.policy` contains `delete`, so that retention applies
 /// @param compacted whether `cleanup.policy` contains `compact`
-/// @param wasCompacted whether it does or ever did, so that offsets may have gaps
-/// @param compaction how it is compacted, if it is
-/// @param durability when an offset counts as kept
+/// @param wasCompacted whether the topic is or ever was compacted, so that offsets may have gaps
+/// @param compaction the compaction settings, used only if `compacted` is set
+/// @param durability whether an append needs a sync before it counts as stored
 /// @param timestampType `message.timestamp.type`
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
 ///     retention nor compaction takes anything away
@@ -79,7 +78,7 @@ public record LogConfig(
         return new BatchLimits(messageBytesMax, decompressedBytesMax, compacted);
     }
 
-    /// Those of imported batches: their size, keys and times were judged where they come from.
+    /// Returns the limits for imported batches, whose source has already validated their size, keys and timestamps.
     public BatchLimits importLimits() {
         return new BatchLimits(Integer.MAX_VALUE, decompressedBytesMax, false, true);
     }
@@ -94,8 +93,8 @@ public record LogConfig(
         return timestampType == TimestampType.LOG_APPEND_TIME && !importing;
     }
 
-    /// The age at which a segment is closed: one that is being written is never compacted, so it must not be older
-    /// than compaction may lag.
+    /// Returns the age at which a segment rolls. The active segment is never compacted, so the maximum compaction lag
+    /// also limits its age.
     long rollMillis() {
         return compacted ? Math.min(segmentMillis, compaction.lagMillisMax()) : segmentMillis;
     }

@@ -11,10 +11,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// The producers of one log: the table, kept in step with the log, and how it is found again (P2). By the owner.
+/// Keeps a log's producer table in step with the log, and restores it (P2). Owner thread only.
 ///
-/// The table is always that of the log's end. It is found again from the newest snapshot before the wanted place and
-/// the batches from there on.
+/// The table always reflects the log end. The table at an offset is restored by loading the newest snapshot up to that
+/// offset and replaying the batches after it.
 final class LogProducers {
     private final LogContext context;
     private final ProducerSnapshots snapshots;
@@ -76,9 +76,9 @@ final class LogProducers {
         table.forgetIdle(nowMillis, context.config().producerExpirationMillis());
     }
 
-    /// Keeps the table as it is at the log's end, and the checksums of the transaction indexes.
+    /// Writes a snapshot of the table at the log end, and the checksums of the transaction indexes.
     void snapshot(LogView view) throws IOException {
-        // What a log without a batch says of its producers needs no file.
+        // An empty log without producers needs no snapshot.
         if (view.sizeBytes() > 0 || !table.isEmpty()) {
             snapshots.write(view.logEndOffset(), table);
         }
@@ -89,19 +89,20 @@ final class LogProducers {
         snapshots.prune(view);
     }
 
-    /// Removes the snapshots of what has left the log at its beginning.
+    /// Deletes the snapshots before the offset, after their segments were deleted.
     void removeBefore(long offset) throws IOException {
         snapshots.removeBefore(offset);
     }
 
-    /// Goes on with the table of an offset, from which the log is about to be cut; later snapshots go. They stay
-    /// away if the cut does: a crash in between leads to a scan, which takes no snapshot from beyond its beginning.
+    /// Restores the table at the offset where the log is about to be truncated, and deletes later snapshots. The
+    /// deletion is as durable as the truncation: a crash in between causes a scan, which uses no snapshot beyond its
+    /// start.
     void restoreAt(LogView view, long end) throws IOException {
         snapshots.removeAfter(end);
         table = tableAt(view, end);
     }
 
-    /// Goes on with the producers of another replica, durably.
+    /// Durably replaces the table with another replica's producers.
     void replace(long end, List<ProducerTable.Entry> entries) throws IOException {
         table = ProducerTable.of(entries);
         snapshots.replace(end, table);
@@ -157,7 +158,7 @@ final class LogProducers {
         checksums.storeIfThereIsRoom(view);
     }
 
-    /// Forgets everything: the log has nothing any more.
+    /// Drops all producer state when the log is emptied.
     void clear() throws IOException {
         snapshots.removeAfter(-1);
         checksums.forget(0, Long.MAX_VALUE);
@@ -191,7 +192,7 @@ final class LogProducers {
                         || !(table.check(header) instanceof Accepted));
     }
 
-    /// Takes in the batches of a segment that begin at `from` or later and before `end`.
+    /// Applies to the table a segment's batches that begin at `from` or later and before `end`.
     ///
     /// @return the transactions that they abort
     static List<AbortedTransaction> replay(Part part, long from, long end, ProducerTable table) throws IOException {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Lookups in a log by any thread. Each works on the view it finds and counts itself in on every segment it opens;
-/// the owner is never waited for.
+/// Serves reads and lookups on any thread. Each call uses the current view and retains every segment that it opens. No
+/// call waits for the owner.
 final class LogReader {
     private final LogContext context;
     private final LogState state;
@@ -34,7 +34,7 @@ final class LogReader {
             if (result.isPresent()) {
                 return new ReadResult.Slice(result.get());
             }
-            // The segment was deleted between the two looks; the next view is without it.
+            // The segment was deleted after the view was taken. Retry with the next view.
             state.checkOpen();
         }
     }
@@ -58,8 +58,8 @@ final class LogReader {
         }
     }
 
-    /// See [PartitionLog#readCommitted]. All of one view: an abort that is cut off meanwhile, because its marker was
-    /// not committed yet, must not make its records look committed (KAFKA-9807).
+    /// See [PartitionLog#readCommitted]. All steps use one view. Otherwise the concurrent truncation of an uncommitted
+    /// abort marker could make its records look committed (KAFKA-9807).
     CommittedRead readCommitted(Offset from, int maxBytes, Offset highWatermark) throws IOException {
         while (true) {
             var marks = state.marks().ranges();
@@ -73,7 +73,7 @@ final class LogReader {
             if (aborted.isPresent()) {
                 return new CommittedRead(new ReadResult.Slice(slice.get()), stable, aborted.get());
             }
-            // As above.
+            // A segment was deleted after the view was taken. Retry with the next view.
             state.checkOpen();
         }
     }
@@ -120,7 +120,7 @@ final class LogReader {
         try {
             found = new SliceSearch(view, index, maxBytes, upTo).from(from);
         } finally {
-            // A slice keeps the count until it is closed.
+            // A slice holds the reference until it is closed.
             if (found.isEmpty()) {
                 segment.release();
             }
@@ -136,7 +136,7 @@ final class LogReader {
             if (from >= to || collectAborted(view, from, to, found)) {
                 return List.copyOf(found);
             }
-            // A segment was deleted between the two looks; the next view is without it.
+            // A segment was deleted after the view was taken. Retry with the next view.
             state.checkOpen();
         }
     }
@@ -171,12 +171,12 @@ final class LogReader {
             if (search.isPresent()) {
                 return search.get().found();
             }
-            // A segment was deleted between the two looks; the next view is without it.
+            // A segment was deleted after the view was taken. Retry with the next view.
             state.checkOpen();
         }
     }
 
-    /// What a search for a time has come to.
+    /// The result of a completed search by timestamp.
     private record Search(Optional<TimestampAndOffset> found) {}
 
     /// Empty if a segment of this view is gone.
@@ -216,7 +216,7 @@ final class LogReader {
                     return search.get().found();
                 }
             }
-            // A segment was deleted between the two looks; the next view is without it.
+            // A segment was deleted after the view was taken. Retry with the next view.
             state.checkOpen();
         }
     }

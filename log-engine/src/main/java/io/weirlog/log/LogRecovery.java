@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Turns a directory into a log.
+/// Opens a log's directory and recovers the log from its files.
 ///
 /// | Found | Done |
 /// |---|---|
@@ -31,10 +31,10 @@ final class LogRecovery {
     private final List<Segment> opened = new ArrayList<>();
     private ProducerSnapshots snapshots;
 
-    /// A log that is ready for use, and what it took.
+    /// The recovered log and the report of its recovery.
     ///
-    /// @param logStartOffset what the checkpoint says, if the log ends before it: what should have followed was
-    ///     never durable, and what was there was to be deleted
+    /// @param logStartOffset the checkpointed log start offset, if the log ends before it. The missing records were
+    ///     never durable, and the remaining ones were due for deletion
     record Recovered(
             LogView view,
             LogProducers producers,
@@ -103,7 +103,8 @@ final class LogRecovery {
         opened.forEach(Segment::release);
     }
 
-    /// Other replicas would take a later start for a deletion, and delete their copies too.
+    /// Fails if the first segments are missing. Other replicas would mistake the later start for a deletion, and delete
+    /// their copies too.
     private void checkFrontIsThere(List<Long> bases, long start) throws LogOpenException {
         if (!bases.isEmpty() && bases.getFirst() > start) {
             throw new LogOpenException(new LogOpenFailure.CorruptMiddle(
@@ -115,7 +116,7 @@ final class LogRecovery {
         }
     }
 
-    /// Removes segments that had to go already. Before anything else: a crash may have left gaps between them.
+    /// Deletes the segments before the log start. This comes first, because a crash may have left gaps between them.
     private List<Long> withoutObsolete(List<Long> bases, long start) throws IOException {
         checkFrontIsThere(bases, start);
         var kept = 0;
@@ -155,7 +156,7 @@ final class LogRecovery {
         return scan(bases, marker, epochs);
     }
 
-    /// The base offsets of all segments, ascending. What an interrupted replacement or roll has left is removed.
+    /// Returns all segments' base offsets in ascending order. Deletes the leftovers of an interrupted swap or roll.
     private List<Long> listSegments() throws IOException {
         var names = storage.list(context.directory());
         if (hints.prefix() == LogHints.Prefix.WRITTEN) {
@@ -215,9 +216,9 @@ final class LogRecovery {
                     context.directory(), 0, Offset.ZERO, new Offset(syncedOffset), "all segments are gone"));
         }
         var view = LogView.of(new Segment[] {Segment.create(context, 0)}, 0, 0, epochs.cutTo(Offset.ZERO));
-        // A later segment whose name outlives this one's would look like a log that starts there.
+        // Syncs the directory: if only a later segment survived a crash, the log would seem to start there.
         try {
-            // Its first sync, perhaps together with a thousand other new logs, must not have to wait for it.
+            // Created now, so that the first sync, perhaps shared with a thousand new logs, need not wait for it.
             SyncedOffsetFile.create(storage, context.directory());
             storage.syncDirectory(context.directory());
             snapshots.removeAfter(-1);
@@ -233,8 +234,8 @@ final class LogRecovery {
         return new Recovered(view, producers(new ProducerTable()), 0, false, report(true, 0, 0, "", 0));
     }
 
-    /// Empty if the log does not end as the marker says: then nothing that it says is believed. Nothing is
-    /// opened that an idle log does not need.
+    /// Opens the log without a scan. Returns empty if the log does not match the clean-shutdown marker. Opens only the
+    /// files that an idle log needs.
     private Optional<Recovered> openClean(List<Long> bases, CleanShutdownMarker.End marked, EpochHistory epochs)
             throws IOException {
         var base = bases.getLast();
@@ -252,7 +253,7 @@ final class LogRecovery {
         segments.add(active);
         parts.add(new LogProducers.Part(active, (int) sizeBytes, marked.offset()));
         var view = view(segments, marked.offset(), (int) sizeBytes, epochs);
-        // Later ones would be of a log that was longer.
+        // Later snapshots describe records that the log no longer has.
         snapshots.removeAfter(marked.offset());
         var table = LogProducers.tableAt(snapshots, parts, bases.getFirst(), marked.offset());
         new TransactionIndexRepair(context, snapshots, checksums).mend(parts, transactionIndexes);
@@ -260,7 +261,8 @@ final class LogRecovery {
         return Optional.of(new Recovered(view, producers(table), marked.offset(), true, report(true, 0, 0, "", 0)));
     }
 
-    /// What was durable at least. Without a trustworthy note the segments before the last are taken for it.
+    /// Returns a lower bound of the durable end. If the synced-offset file is damaged, all segments but the last count
+    /// as durable.
     static long syncedEnd(LogContext context, List<Long> bases, Optional<CleanShutdownMarker.End> marker)
             throws IOException {
         var storage = context.storage();
@@ -278,7 +280,7 @@ final class LogRecovery {
             List<Long> bases, Optional<CleanShutdownMarker.End> marker, Optional<EpochHistory> knownEpochs)
             throws IOException {
         var syncedEnd = syncedEnd(context, bases, marker);
-        // Without the file of epochs every batch has to be asked for its own.
+        // Without the epoch file, the epochs must be rebuilt from all batches.
         var first = knownEpochs.isEmpty()
                 ? 0
                 : segmentOf(bases, scanMarkers.stream().reduce(syncedEnd, Math::min));
@@ -329,8 +331,8 @@ final class LogRecovery {
                         scanned.segments().size()));
     }
 
-    /// What is known of the producers where the scan begins. A snapshot of a later place is not believed: of it the
-    /// log may have lost something.
+    /// Returns the producer state at the start of the scan. Later snapshots are deleted, because the log may have lost
+    /// batches that they cover.
     private ScannedProducers producersAt(List<Segment> before, long base, long scanStart) throws IOException {
         snapshots.removeAfter(scanStart);
         var parts = parts(before, scanStart);

@@ -12,16 +12,16 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes records off the beginning of a log. By the owner.
+/// Deletes records from the start of a log. Owner thread only.
 ///
-/// The new start is durable before anything goes (T1). The files are renamed at once, so that the log no longer has
-/// them, and unlinked after `file.delete.delay.ms`; readers that are in them keep them open.
+/// The new log start is durable before anything is deleted (T1). Files are renamed out of the log at once, and unlinked
+/// after `file.delete.delay.ms`. Their current readers keep them open.
 ///
 /// Only a failed write poisons the log (L6). A failed read changes nothing.
 final class LogRetention {
     private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
-    /// What a new start opens at a time; segments that nobody reads need none.
+    /// The file descriptors needed to raise the log start. Segments without readers need none.
     private static final int FILES = 8;
     /// A smaller active segment outlives the deletion of its records. Clients that delete each record after reading it
     /// would otherwise cause a new segment each time.
@@ -76,7 +76,7 @@ final class LogRetention {
                         context.config().localRetention().get(),
                         nowMillis);
             }
-            // What lies wholly before the log's start since a segment was closed there.
+            // Also deletes segments that a roll has left wholly before the log start.
             expired = Math.max(expired, view.segmentIndexOf(view.logStartOffset()));
             return expired == 0
                     ? new RetentionResult(0, 0)
@@ -128,7 +128,7 @@ final class LogRetention {
         return waitsForArchive() ? Math.min(stable, tier.deletableEnd().value()) : stable;
     }
 
-    /// A2.
+    /// Whether segments must be archived before they are deleted (A2).
     private boolean waitsForArchive() {
         return tier.isEnabled();
     }
@@ -145,8 +145,8 @@ final class LogRetention {
                                 > local.get().millis().orElse(Long.MAX_VALUE));
     }
 
-    /// The time from which a segment's age counts. A damaged one is as old as its file: no record that counts is
-    /// later.
+    /// Returns the time from which a segment's age counts. A damaged segment uses its file's modification time, since
+    /// retention counts no record as later than that.
     private OptionalLong ageStart(LogView view, int segment) throws IOException {
         try {
             return latestTimestamp(view, segment);
@@ -168,7 +168,7 @@ final class LogRetention {
     private static OptionalLong latestTimestamp(LogView view, int segment) throws IOException {
         if (segment < view.segmentCount() - 1) {
             var closed = view.segment(segment);
-            // So that its indexes stay mapped.
+            // The reference keeps the indexes mapped.
             Invariant.check(closed.retain(), "segment %s of the log is gone", closed.baseOffset());
             try {
                 return SegmentLookup.in(view, segment).latestTimestampMillis();
@@ -180,7 +180,7 @@ final class LogRetention {
         return latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
     }
 
-    /// New files for indexes that readers found damaged.
+    /// Rebuilds the index files that readers found damaged.
     private void repairIndexes(LogView view) throws IOException {
         for (var i = 0; i < view.segmentCount(); i++) {
             try {

@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Whole batches as they lie in one segment or [BatchFile]. Holds the file open until it is closed, so nothing that
-/// happens to the log in between cuts it short. Not for several threads at a time.
+/// A range of whole batches in one segment or [BatchFile]. The slice holds the file open until it is closed, so later
+/// changes to the log do not affect it. Not thread-safe.
 public final class LogSlice implements AutoCloseable {
     private final AtomicReference<@Nullable Pin> pin;
     private final @Nullable SegmentFile file;
-    /// In place of the file, for what is in memory.
+    /// The bytes of an in-memory slice, which has no file.
     private final @Nullable ByteBuffer memory;
 
     private final int position;
@@ -61,8 +61,8 @@ public final class LogSlice implements AutoCloseable {
         return ofCopy(ByteBuffer.allocate(0), new Offset(offset), new Offset(offset));
     }
 
-    /// A slice of which somebody has a copy, byte by byte what the log holds from `baseOffset` to `nextOffset`. The
-    /// buffer must not change any more; several slices may share it.
+    /// Wraps an exact copy of the log's bytes from `baseOffset` to `nextOffset`. The buffer must not change afterwards;
+    /// several slices may share it.
     public static LogSlice ofCopy(ByteBuffer copy, Offset baseOffset, Offset nextOffset) {
         return new LogSlice(copy, baseOffset, nextOffset);
     }
@@ -82,7 +82,7 @@ public final class LogSlice implements AutoCloseable {
         return baseOffset;
     }
 
-    /// Where to read on.
+    /// Returns the offset for the next read.
     public Offset nextOffset() {
         return nextOffset;
     }
@@ -124,10 +124,9 @@ public final class LogSlice implements AutoCloseable {
         read(from, target);
     }
 
-    /// Sends `count` bytes from `from` on to a channel, past the memory of this process if the target is a socket of
-    /// Java's.
+    /// Sends `count` bytes, starting at `from`, to a channel. The transfer is zero-copy if the target is a JDK socket.
     ///
-    /// @return how many the target took: fewer than there are if it has no more room
+    /// @return the number of bytes sent, which is less than `count` if the target is full
     public long transferTo(int from, int count, WritableByteChannel target) throws IOException {
         Objects.checkFromIndexSize(from, count, length);
         if (memory != null) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes a log durable, from any thread, beside the owner's appends.
+/// Makes a log durable. Any thread may sync, concurrently with the owner's appends.
 final class LogSyncer {
     private static final Logger LOG = LoggerFactory.getLogger(LogSyncer.class);
     private static final int UNNOTED_BYTES_MAX = 64 << 10;
@@ -21,23 +21,23 @@ final class LogSyncer {
     private final LogState state;
     private final SyncedOffsetFile syncedOffsetFile;
 
-    /// Counted by the owner before it shows a new segment.
+    /// Counts new files in the directory. The owner increments it before it publishes a new segment.
     private final AtomicInteger directoryChanges = new AtomicInteger();
     /// How many of these are durable. Under the lock.
     private int directoryChangesSynced;
     /// Written under the lock only.
     private volatile long syncedOffset;
 
-    /// By the owner only.
+    /// Owner thread only.
     private boolean cleanMarkerPresent;
-    /// By the owner only. Whether the marker is there and nothing was written since.
+    /// Whether the clean-shutdown marker is valid and nothing was written since. Owner thread only.
     private boolean endsCleanly;
 
-    /// How long the active segment was when the synced offset was last noted. Under the lock.
+    /// The active segment's size when the synced offset was last written to its file. Guarded by the lock.
     private int notedActiveBytes;
-    /// Of the syncs that have begun, those whose outcome is not known yet.
+    /// The number of syncs in progress.
     private final AtomicInteger underWay = new AtomicInteger();
-    /// How often the log has been cut, or begun anew. Under the lock.
+    /// Counts the log's truncations and resets. Guarded by the lock.
     private long cuts;
 
     /// The log at its latest sync since it was opened or cut. Written under the lock.
@@ -47,23 +47,23 @@ final class LogSyncer {
     /// Under the lock.
     private @Nullable JournalMember member;
 
-    /// What a sync of the whole file system, or of the journal, will have made durable.
+    /// The log state that a pending sync of the file system or the journal will make durable.
     record Covered(LogView view, int directoryChanges, long cuts, List<Segment> completed) {}
 
-    /// Something on disk.
+    /// An operation on the log's files.
     @FunctionalInterface
     interface Step {
         void run() throws IOException;
     }
 
     /// @param cleanMarkerPresent whether there is a marker of a clean shutdown
-    /// @param clean whether it, or an empty log, was believed
+    /// @param clean whether recovery trusted the marker or found an empty log
     LogSyncer(LogContext context, LogState state, long syncedOffset, boolean cleanMarkerPresent, boolean clean) {
         this.context = context;
         this.state = state;
         this.cleanMarkerPresent = cleanMarkerPresent;
         this.endsCleanly = cleanMarkerPresent && clean;
-        // After anything but a clean end nobody knows whether the names were synced.
+        // After an unclean shutdown the directory may be unsynced.
         this.directoryChanges.set(endsCleanly ? 0 : 1);
         this.syncedOffset = syncedOffset;
         this.syncedOffsetFile = new SyncedOffsetFile(context.storage(), context.directory());
@@ -86,7 +86,7 @@ final class LogSyncer {
         return syncedOffset;
     }
 
-    /// L4: the marker of a clean shutdown goes before the first write comes. By the owner.
+    /// Deletes the clean-shutdown marker before the first write (L4). Owner thread only.
     void beforeWrite() throws IOException {
         if (cleanMarkerPresent) {
             CleanShutdownMarker.delete(context.storage(), context.directory());
@@ -95,17 +95,17 @@ final class LogSyncer {
         }
     }
 
-    /// By the owner.
+    /// Owner thread only.
     boolean isMarkedClean() {
         return cleanMarkerPresent;
     }
 
-    /// Whether the log has ended properly already, and was not written since. By the owner.
+    /// Whether the log was shut down cleanly and has not been written since. Owner thread only.
     boolean endsCleanly() {
         return endsCleanly;
     }
 
-    /// Runs the owner's step while no sync is under way.
+    /// Runs a truncation step of the owner under the sync lock. Shared syncs that began earlier no longer count.
     synchronized void exclusively(Step step) throws IOException {
         cuts++;
         notedActiveBytes = 0;
@@ -115,21 +115,20 @@ final class LogSyncer {
         step.run();
     }
 
-    /// Says, durably, that nothing from `end` on counts as synced any more. Before it is cut, or recovery would
-    /// miss it.
+    /// Durably lowers the synced offset to `end`. Must precede the truncation, or recovery would report lost records.
     synchronized void lowerTo(long end) throws IOException {
         syncedOffset = Math.min(syncedOffset, end);
         syncedOffsetFile.lowerTo(syncedOffset);
     }
 
-    /// Says that the log is empty, begins at `start`, and is so durably.
+    /// Sets the synced offset of a log that is durably empty and starts at `start`.
     synchronized void startAt(long start) throws IOException {
         syncedOffset = start;
         syncedOffsetFile.lowerTo(start);
     }
 
-    /// Locked, because syncs of one file gain nothing from running beside each other: whoever waits here finds
-    /// that the sync before has served it too, or serves all who came meanwhile.
+    /// Holds the lock, because concurrent syncs of one file gain nothing. A waiting caller either finds its data
+    /// covered by the previous sync, or syncs for all callers that arrived meanwhile.
     ///
     /// @return everything before this offset is durable, at least what was in the log at the time of the call
     synchronized Offset sync() throws IOException {
@@ -154,7 +153,7 @@ final class LogSyncer {
         return new Offset(syncedOffset);
     }
 
-    /// A sync of the whole file system is about to begin; [#endShared] or [#failShared] tells what came of it.
+    /// Prepares for a sync of the whole file system. The caller reports the outcome to [#endShared] or [#failShared].
     ///
     /// @return empty if there is nothing to be made durable
     synchronized Optional<Covered> beginShared() throws IOException {
@@ -165,7 +164,7 @@ final class LogSyncer {
         }
         try {
             syncedOffsetFile.open();
-            // First the marks, then the sync: what is written meanwhile is synced next time.
+            // The state is captured before the sync, so later writes are left to the next one.
             var changes = directoryChanges.get();
             var completed = new ArrayList<Segment>();
             for (var i = firstToSync(view); i < view.segmentCount(); i++) {
@@ -180,8 +179,8 @@ final class LogSyncer {
         }
     }
 
-    /// Not locked from the beginning to the end, for a cut shall not have to wait for the disk. What has been cut
-    /// meanwhile must not count as durable, so such a log is synced by itself.
+    /// Completes a shared sync. The lock is not held during that sync, so that a truncation need not wait for the disk.
+    /// If the log was truncated meanwhile, the captured state is stale and the log syncs its own files.
     ///
     /// @return as [#sync]
     synchronized Offset endShared(Covered covered) throws IOException {
@@ -209,8 +208,8 @@ final class LogSyncer {
         return new Offset(syncedOffset);
     }
 
-    /// A page of the file for each log and call would double what the next call has to write. What it lags is bounded,
-    /// and so is what recovery reads.
+    /// Writes the synced offset only after a roll or enough new bytes. One dirty page per log and sync would double the
+    /// next sync's writes. The file's lag is bounded, and so is the scan in recovery.
     private void noteIfFarBehind(Covered covered) throws IOException {
         if (!covered.completed().isEmpty() || covered.view().activeBytes() - notedActiveBytes >= UNNOTED_BYTES_MAX) {
             syncedOffsetFile.write(syncedOffset);
@@ -218,7 +217,7 @@ final class LogSyncer {
         }
     }
 
-    /// L6: nobody knows what of this log has become durable.
+    /// Poisons the log, because a failed shared sync leaves its state on disk unknown (L6).
     LogPoisonedException failShared(IOException failure) {
         try {
             return state.poisonBySync(failure);
@@ -328,7 +327,7 @@ final class LogSyncer {
         return leaving != null;
     }
 
-    /// Whether a sync has begun of which nobody knows yet what came of it. By any thread.
+    /// Whether a sync is in progress. Any thread may call it.
     boolean isUnderWay() {
         return underWay.get() > 0;
     }
@@ -341,13 +340,13 @@ final class LogSyncer {
         return first;
     }
 
-    /// The active segment and those that were completed since the last sync. Older ones first: what is durable
-    /// shall be a prefix of the log.
+    /// Syncs the segments completed since the last sync, then the active one. The oldest goes first, so that the
+    /// durable part is a prefix of the log.
     private void syncFiles(LogView view) throws IOException {
         for (var i = firstToSync(view); i < view.segmentCount(); i++) {
             syncUnlessDeleted(view.segment(i));
         }
-        // Asked first: a segment that is made meanwhile is synced next time.
+        // Read before the sync: a segment that is created meanwhile is synced next time.
         var changes = directoryChanges.get();
         if (changes != directoryChangesSynced) {
             syncedOffsetFile.open();
@@ -392,11 +391,11 @@ final class LogSyncer {
                 new CleanShutdownMarker.End(
                         view.logEndOffset(),
                         view.activeBytes(),
-                        // Those before are deleted when the log is opened.
+                        // Segments before the log start are deleted at the next opening.
                         view.segmentCount() - view.segmentIndexOf(view.logStartOffset())));
     }
 
-    /// Waits for a sync that is under way.
+    /// Leaves the journal and closes the synced-offset file. Waits for a sync that holds the lock.
     synchronized void release() throws IOException {
         try {
             beforeRewrite(); // The next opener may cut the log, and does not know the key.

@@ -6,7 +6,7 @@ import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.util.List;
 
-/// Takes records off the end of a log, for good (L5). By the owner, with no sync beside it.
+/// Truncates a log durably (L5). Runs on the owner thread, and excludes syncs meanwhile.
 ///
 /// | Step | A crash after it leaves |
 /// |---|---|
@@ -16,11 +16,11 @@ import java.util.List;
 /// | the segment with the new end is cut and synced | what was wanted: later segments do not continue it, and go |
 /// | later segments go | the same |
 ///
-/// Readers keep what they have: files that somebody reads are never shortened. Removed ones stay open for them, and
-/// of a segment that has to be cut the part that stays is copied into a new file.
+/// Truncation does not disturb readers, because a file in use is never shortened. Removed files stay open for them, and
+/// the remaining part of a truncated segment is copied to a new file.
 final class LogTruncator {
 
-    /// Of which readers have to be served on: its batches and its aborted transactions.
+    /// The files that stay open for a segment's readers: the log file and the transaction index.
     private static final int FILES_OF_A_SEGMENT = 2;
 
     private static final int FILES_BESIDE_SEGMENTS = 8;
@@ -37,7 +37,7 @@ final class LogTruncator {
         this.producers = producers;
     }
 
-    /// Where a log is to end: in which segment, at which of its bytes, at which offset.
+    /// The new end of a truncated log.
     record Cut(int segmentIndex, int position, long endOffset) {}
 
     /// See [PartitionLog#truncateTo].
@@ -53,16 +53,16 @@ final class LogTruncator {
         }
         poisonIfItFails(view.segmentIndexOf(offset.value()), () -> {
             if (offset.value() == view.logEndOffset()) {
-                // KAFKA-10706: an epoch that began here without a record is as much beyond the end as one with some.
+                // KAFKA-10706: an epoch that starts here is removed even if it has no records.
                 writeEpochs(view.epochs().before(offset));
             } else {
                 var cut = cutAt(view, offset.value());
                 if (cut.endOffset() <= view.logStartOffset()) {
-                    // Not even a whole batch remains of what can be read.
+                    // No whole batch remains after the log start.
                     startAnew(new Offset(view.logStartOffset()));
                     return;
                 }
-                // Before anybody sees the new end: where the first open transaction begins belongs to it.
+                // Must precede publishing the new view, which includes the first open transaction.
                 producers.restoreAt(view, cut.endOffset());
                 cut(cut, cut.endOffset(), view.epochs().before(new Offset(cut.endOffset())));
             }
@@ -91,7 +91,7 @@ final class LogTruncator {
         }
     }
 
-    /// For a log without batches.
+    /// Clears the epoch history. The log must have no batches.
     void forgetEpochs() throws IOException {
         poisonIfItFails(0, () -> writeEpochs(EpochHistory.EMPTY));
     }
@@ -107,8 +107,8 @@ final class LogTruncator {
 
     private void startAnew(Offset start) throws IOException {
         var base = state.view().segment(0).baseOffset();
-        // Then a start after a crash finishes this. An emptied log that kept its old start would end before
-        // committed offsets (R2), and give them to other records if it led.
+        // Writing the log start first lets recovery finish this after a crash. An emptied log that kept its old start
+        // would end before committed offsets (R2), and would reuse them if it became leader.
         var isNotedFirst = start.value() >= state.view().logEndOffset();
         if (isNotedFirst) {
             syncer.exclusively(() -> OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value()));
@@ -129,8 +129,7 @@ final class LogTruncator {
         });
     }
 
-    /// @param firstCut the first segment that is cut: it and those after it are kept open for readers that are in
-    ///     them
+    /// @param firstCut the index of the first affected segment; it and later ones stay open for their readers
     private void poisonIfItFails(int firstCut, LogSyncer.Step step) throws IOException {
         try {
             context.needOpenFiles(FILES_OF_A_SEGMENT * segmentsInUse(firstCut) + FILES_BESIDE_SEGMENTS);
@@ -158,11 +157,11 @@ final class LogTruncator {
         return count;
     }
 
-    /// A batch goes as a whole if any of its records is at or after the offset.
+    /// Finds the truncation point. A whole batch is removed if any of its records is at or after the offset.
     static Cut cutAt(LogView view, long offset) throws IOException {
         var index = view.segmentIndexOf(offset);
         var segment = view.segment(index);
-        // So that its indexes stay mapped.
+        // The reference keeps the indexes mapped.
         Invariant.check(segment.retain(), "segment %s of the log is gone", segment.baseOffset());
         try {
             return cutAt(view, index, offset);
@@ -179,7 +178,7 @@ final class LogTruncator {
             at = headers.startPosition();
         }
         var end = segment.baseOffset();
-        // One entry back, so that the batch before the cut is seen: where offsets have gaps it tells the new end.
+        // Starts one index entry earlier to see the batch before the cut. If offsets have gaps, it sets the new end.
         try (var headers = lookup.walkFromPosition(Math.max(0, at - 1))) {
             while (headers.next()) {
                 if (headers.header().lastOffset() >= offset) {
@@ -191,7 +190,7 @@ final class LogTruncator {
         return new Cut(index, view.endPosition(index), end);
     }
 
-    /// Where the last batch ends that is wholly before an offset, within the offset's segment.
+    /// Returns the end of the last batch that lies wholly before the offset, within the offset's segment.
     static long endOfBatchesBefore(LogView view, long offset) throws IOException {
         return cutAt(view, offset).endOffset();
     }
@@ -217,7 +216,7 @@ final class LogTruncator {
             for (var i = last; i > cut.segmentIndex(); i--) {
                 DeletedSegment.remove(context, view.segment(i), 0);
             }
-            // Once for all of them, for there may be thousands, and the owner waits.
+            // One directory sync covers all removed segments: there may be thousands, and the owner waits.
             if (last > cut.segmentIndex()) {
                 context.storage().syncDirectory(context.directory());
             }
@@ -249,7 +248,7 @@ final class LogTruncator {
         context.storage().syncDirectory(context.directory());
     }
 
-    /// In new files: the old ones may be mapped.
+    /// Builds the indexes in new files, because the old ones may be mapped.
     private SegmentIndexes newIndexes(Segment old, Cut cut, List<AbortedTransaction> aborted) throws IOException {
         old.indexFiles().delete();
         TransactionIndex.write(context, old.baseOffset(), aborted);
@@ -265,7 +264,7 @@ final class LogTruncator {
         storage.rename(temporary, old.file());
     }
 
-    /// An empty log at `from` becomes one at `to` by one rename: no crash finds two segments or none.
+    /// Moves an empty log from `from` to `to` with one rename, so that a crash always leaves exactly one segment.
     private void moveEmptySegment(long from, long to) throws IOException {
         if (from == to) {
             state.publish(state.view().startingAt(to, 0));

@@ -5,7 +5,7 @@ import io.weirlog.common.Offset;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/// What a log is at one moment: immutable, made anew by the owner at each step and read by everyone else.
+/// An immutable snapshot of a log. The owner publishes a new one after each change, and any thread may read it.
 final class LogView {
     private final Segment[] segments;
     private final long logStartOffset;
@@ -16,7 +16,7 @@ final class LogView {
     private final OptionalLong firstOpenTransaction;
     private final Place latest;
 
-    /// Where batches of the active segment begin.
+    /// The base offset and file position of a batch in the active segment.
     record Place(long baseOffset, int position) {}
 
     private LogView(
@@ -129,7 +129,7 @@ final class LogView {
                 firstOpenTransaction);
     }
 
-    /// The log with one segment in place of some that are complete; the end stays where it is.
+    /// Returns a view in which one segment replaces `count` completed ones. The log end does not change.
     LogView replaced(int from, int count, Segment by) {
         var shorter = new Segment[segments.length - count + 1];
         System.arraycopy(segments, 0, shorter, 0, from);
@@ -216,7 +216,7 @@ final class LogView {
         return activeBytes;
     }
 
-    /// What was written last, for readers who have everything before it; the end if nobody knows.
+    /// Returns the start of the last write, a shortcut for caught-up readers; the log end if it is unknown.
     Place latest() {
         return latest;
     }
@@ -240,8 +240,7 @@ final class LogView {
         return epochs;
     }
 
-    /// One past what is decided (P3): nothing from the first open transaction on is, nor what is not yet below the
-    /// high watermark.
+    /// Returns the high watermark or the start of the first open transaction, whichever is lower (P3).
     long lastStableOffset(long highWatermark) {
         // A transaction may have begun before the log's start once records were deleted by request.
         return Math.min(highWatermark, Math.max(logStartOffset, firstOpenTransaction.orElse(highWatermark)));

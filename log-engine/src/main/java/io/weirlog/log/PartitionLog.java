@@ -18,11 +18,11 @@ import java.util.Optional;
 /// by any thread at any time, and none of them makes the owner wait: they work on an immutable view that the
 /// owner publishes.
 ///
-/// What [#append] returns is in the operating system's hands; it is durable once [#sync] has returned an offset
-/// beyond it. After a failed write or sync the log is poisoned (L6): every later one fails with
-/// [LogPoisonedException], reads go on. Where the operating system gives no more open files, a call fails with
-/// [io.weirlog.log.storage.SystemLimitException] and may be repeated: of an append everything before the log's new end
-/// is in it, the rest is not.
+/// When [#append] returns, the batches are in the page cache. They are durable once [#sync] has returned an offset
+/// beyond them. A failed write or sync poisons the log (L6): all later ones fail with [LogPoisonedException], but reads
+/// still work. If the process runs out of file descriptors, a call fails with
+/// [io.weirlog.log.storage.SystemLimitException] and may be retried. Such an append may be partial: the log holds
+/// exactly the batches before its new end offset.
 public final class PartitionLog implements AutoCloseable {
     private final LogContext context;
     private final LogState state;
@@ -58,16 +58,16 @@ public final class PartitionLog implements AutoCloseable {
                 new LogRepair(context, state, new OpenRepairTarget(state, syncer, appender, compaction, producers));
     }
 
-    /// Opens the log in a directory, or makes an empty one. A torn end is cut; [#recovery] tells what was done.
+    /// Opens the log in a directory, or creates an empty one. A torn tail is truncated, which [#recovery] reports.
     ///
-    /// @param identity whose log this has to be: a directory of another topic id is refused (M4)
+    /// @param identity the expected partition; a directory with another topic id is refused (M4)
     /// @throws LogOpenException if the directory cannot serve as this log; no batch in it was touched
     public static PartitionLog open(Storage storage, Path directory, PartitionIdentity identity, LogConfig config)
             throws IOException {
         return open(storage, directory, identity, config, DelayedTasks.AT_ONCE);
     }
 
-    /// As above.
+    /// Opens or creates a log that delays the deletion of its files.
     ///
     /// @param later deletes files that have left the log, `file.delete.delay.ms` after that
     public static PartitionLog open(
@@ -76,7 +76,7 @@ public final class PartitionLog implements AutoCloseable {
         return open(storage, directory, identity, config, later, LogHints.NONE);
     }
 
-    /// As above.
+    /// Opens or creates a log, with hints for its recovery.
     public static PartitionLog open(
             Storage storage,
             Path directory,
@@ -110,8 +110,8 @@ public final class PartitionLog implements AutoCloseable {
         return context.config();
     }
 
-    /// Keeps the log in another way from now on: what is there already, the size of the index files among it, stays
-    /// as it is. For the owner thread.
+    /// Applies a new configuration. Existing files, including the size of index files, do not change. Owner thread
+    /// only.
     public void reconfigure(LogConfig config) {
         context.reconfigure(config);
     }
@@ -120,38 +120,37 @@ public final class PartitionLog implements AutoCloseable {
         return context.directory();
     }
 
-    /// What opening this log found and did.
+    /// Returns the report of the recovery that ran when this log was opened.
     public RecoveryReport recovery() {
         return recovery;
     }
 
-    // By the owner only.
+    // Owner thread only.
 
-    /// Says that a leader of this epoch is about to append: durable before its first record (R4). Does nothing if
-    /// the epoch is already the latest.
+    /// Starts a leader epoch, which is durable before its first record (R4). Does nothing if the epoch is already the
+    /// latest.
     ///
-    /// A copy may lead before it is whole, where no better one is left. What was deleted beyond its end is missing
-    /// all the same, so its own records begin after that: from then on no replica of it can end where it would be
-    /// unknown whether it lacks these deletes.
+    /// An incomplete replica may become leader if no better one is left. It already lacks records whose tombstones or
+    /// markers lay beyond its end and were compacted away, so the log first skips past those offsets. Then no follower
+    /// can end at an offset where it is unknown whether it missed those deletes.
     public void beginEpoch(LeaderEpoch epoch) throws IOException {
         appender.beginEpoch(epoch);
         compaction.deletes().forgetIfEmpty();
         appender.skipTo(compaction.deletes().end(), epoch);
     }
 
-    /// Appends a leader's batches, one after the other, in one write as a rule. Offsets, epoch and, where the
-    /// topic says so, the time of the append are stamped on the way; the buffers are not changed and may be
-    /// read-only.
+    /// Appends a leader's batches in order, usually in one write. Stamps the offsets, the epoch and, if the topic uses
+    /// it, the log append time. The buffers are not changed and may be read-only.
     ///
-    /// @param batches each one valid batch ([BatchValidator]), with nothing behind it; those of producers as
-    ///     [#admission] has accepted them
+    /// @param batches each exactly one valid batch ([BatchValidator]); [#admission] must have accepted those with a
+    ///     producer id
     /// @param epoch the one that [#beginEpoch] was last called with
     public void append(List<ByteBuffer> batches, LeaderEpoch epoch, long nowMillis) throws IOException {
         appender.append(batches, epoch, nowMillis);
     }
 
-    /// Judges the batches of the next append, markers among them: those that it accepts, and no others, are to be given
-    /// to [#append], in the same order and before anything else changes the log.
+    /// Returns the producer checks for the batches and markers of the next append. The caller must pass exactly the
+    /// accepted ones to [#append], in the same order and before anything else changes the log.
     public ProducerAdmission admission() {
         return producers.admission(state.view().logEndOffset());
     }
@@ -162,7 +161,7 @@ public final class PartitionLog implements AutoCloseable {
         producers.forgetIdle(nowMillis);
     }
 
-    /// What the log knows of its producers, by producer id: the last batches of each, its epoch and open transaction.
+    /// Returns each producer's last batches, epoch and open transaction, sorted by producer id.
     public List<ProducerTable.Entry> producers() {
         return producers.entries();
     }
@@ -188,7 +187,7 @@ public final class PartitionLog implements AutoCloseable {
     /// Appends batches that a leader has stamped, as they are. The log's epochs follow those of the batches.
     ///
     /// @param batches whole batches, which continue this log
-    /// @throws MalformedBatchException if they are not, or do not; nothing was appended
+    /// @throws MalformedBatchException if a batch is malformed or does not continue the log; nothing was appended
     public void appendAsFollower(ByteBuffer batches) throws MalformedBatchException, IOException {
         appender.appendAsFollower(batches);
     }
@@ -203,8 +202,8 @@ public final class PartitionLog implements AutoCloseable {
         appender.roll();
     }
 
-    /// Makes `offset` the log's start, durably, before anything that is only before it is deleted (T1). Does
-    /// nothing if the log begins there or later.
+    /// Durably raises the log start offset, then deletes the segments that lie wholly before it (T1). Does nothing if
+    /// the log already starts there or later.
     ///
     /// @param offset not after the high watermark, which the caller knows
     /// @throws IllegalArgumentException if it is after the log's end
@@ -216,13 +215,13 @@ public final class PartitionLog implements AutoCloseable {
     /// everything in it is too old. Also closes an active segment that is overdue. To be called every few minutes.
     ///
     /// @param trustedMillis the time by which records expire; see [RetentionClock]
-    /// @param highWatermark what is not wholly before it, or not before the first open transaction, stays (T1)
+    /// @param highWatermark only segments wholly before it and before the first open transaction are deleted (T1)
     /// @throws LogPoisonedException if a write failed; after any other exception the log is as it was
     public RetentionResult applyRetention(long nowMillis, long trustedMillis, Offset highWatermark) throws IOException {
         return retention.apply(nowMillis, Math.min(nowMillis, trustedMillis), highWatermark);
     }
 
-    /// The same with a clock that is trusted.
+    /// Applies retention with `nowMillis` as the trusted time.
     public RetentionResult applyRetention(long nowMillis, Offset highWatermark) throws IOException {
         return applyRetention(nowMillis, nowMillis, highWatermark);
     }
@@ -245,13 +244,12 @@ public final class PartitionLog implements AutoCloseable {
         LogTail.copy(context, state.view(), from.value(), directory);
     }
 
-    /// Takes off every batch with a record at or after the offset, with the epochs that begin there, also those
-    /// without a record (KAFKA-10706). On return that is durable: no crash brings any of it back (L5). Slices
-    /// that are open stay as they are. From an offset at or before the log's start nothing remains, and the log
-    /// begins there; one beyond its end changes nothing.
+    /// Removes every batch with a record at or after the offset, and the epochs that start there or later, even empty
+    /// ones (KAFKA-10706). The truncation is durable on return (L5). Open slices are unaffected. An offset at or before
+    /// the log start empties the log, which then starts there. An offset beyond the log end changes nothing.
     ///
-    /// Nothing remains either if the log would end before a tombstone or marker that compaction has dropped: what
-    /// these had deleted is missing, and nothing would say any more that it was deleted.
+    /// The log is also emptied if it would end before a tombstone or marker that compaction has dropped. Otherwise it
+    /// would lack the deleted records with no trace of their deletion.
     ///
     /// @return the log's new end, before the offset if a batch reached across it
     public Offset truncateTo(Offset offset) throws IOException {
@@ -268,8 +266,8 @@ public final class PartitionLog implements AutoCloseable {
         return logEndOffset();
     }
 
-    /// Takes off everything, epochs too, and goes on at `start`, wherever that is: for a replica whose leader's
-    /// log begins beyond its end. Durable on return; slices that are open stay as they are.
+    /// Removes all batches and epochs, and restarts the log at `start`, which may be any offset. A replica needs this
+    /// when its leader's log starts beyond its own end. Durable on return; open slices are unaffected.
     ///
     /// A tiered log that reaches `start` keeps the producers that it had there. Its replica may be in sync, and
     /// have all its committed records in the archive.
@@ -361,32 +359,32 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// Says that a mapped page of this log cannot be read or written. Its methods deal with that, but the JVM may
-    /// report it some calls later, to whoever is at work by then. No write is tried any more (L6).
+    /// Poisons the log (L6) because a mapped page could not be read or written. The log's methods handle this error
+    /// themselves, but the JVM may raise it a few calls later, in the caller's code.
     public IOException failed(InternalError unreadable) {
         return state.poison(unreadable);
     }
 
-    // By any thread.
+    // Any thread.
 
     /// Whether a write or sync has failed, so that none is tried any more (L6).
     public boolean isPoisoned() {
         return state.isPoisoned();
     }
 
-    /// Whether a log that takes no more writes may be opened anew, to find out what it holds: not after a failed sync,
-    /// for then nobody knows what of it is on the disk (L6), and not before it is known how one under way ends.
+    /// Whether a log that refuses writes may be reopened to recover its contents. False after a failed sync, which
+    /// leaves the state on disk unknown (L6), and while a sync is in progress.
     public boolean mayBeReopened() {
-        // In this order: a sync that fails says so before it has ended.
+        // The order matters: a sync records its failure before it stops counting as in progress.
         return !syncer.isUnderWay() && !state.hasSyncFailed();
     }
 
-    /// Whether a sync has failed: nobody knows what of the log is on the disk (L6).
+    /// Whether a sync has failed, which leaves the log's state on disk unknown (L6).
     public boolean hasSyncFailed() {
         return state.hasSyncFailed();
     }
 
-    /// Makes durable what was appended before the call, and perhaps more. One sync serves all who wait for it.
+    /// Makes all earlier appends durable, and possibly later ones. Concurrent callers share one sync.
     ///
     /// @return everything before this offset is durable
     public Offset sync() throws IOException {
@@ -397,12 +395,12 @@ public final class PartitionLog implements AutoCloseable {
         return state;
     }
 
-    /// What a sync together with other logs needs.
+    /// Gives shared syncs and the journal access to this log.
     LogSyncer syncer() {
         return syncer;
     }
 
-    /// What the last [#sync] returned; after opening, what is known to have been durable before.
+    /// Returns the offset before which the log is known to be durable, from the last [#sync] or from recovery.
     public Offset syncedOffset() {
         return new Offset(syncer.syncedOffset());
     }
@@ -412,7 +410,7 @@ public final class PartitionLog implements AutoCloseable {
         return new Offset(state.view().logStartOffset());
     }
 
-    /// Where the active segment begins: what is before it does not change any more, but for compaction.
+    /// Returns the active segment's base offset. Earlier segments are closed, but compaction may rewrite them.
     public Offset activeSegmentStart() {
         return new Offset(state.view().active().baseOffset());
     }
@@ -437,7 +435,7 @@ public final class PartitionLog implements AutoCloseable {
         return tier;
     }
 
-    /// The log's compaction by key: one thread at a time may clean, any may ask.
+    /// Returns the log's compaction. Only one thread at a time may clean; any thread may query it.
     public LogCompaction compaction() {
         return compaction;
     }
@@ -452,13 +450,12 @@ public final class PartitionLog implements AutoCloseable {
         return repair;
     }
 
-    /// Reads whole batches, starting with the one that holds `from`: at most `maxBytes`, but at least one batch;
-    /// from one segment, so more may follow at once at [LogSlice#nextOffset].
+    /// Reads whole batches, starting with the one that holds `from`: at most `maxBytes`, but at least one batch. A read
+    /// stays within one segment, so more data may already be available at [LogSlice#nextOffset].
     ///
-    /// @param upTo nothing from here on is read; a boundary between batches, such as the high watermark. At or
-    ///     beyond it the slice is empty
-    /// @throws CorruptLogException if there is no batch where one must be. CRCs are left to whoever decodes the
-    /// slice
+    /// @param upTo the exclusive end, a batch boundary such as the high watermark. The slice is empty if `from` is at
+    ///     or beyond it
+    /// @throws CorruptLogException if an expected batch is missing. The code that decodes the slice must check the CRCs
     public ReadResult read(Offset from, int maxBytes, Offset upTo) throws IOException {
         state.checkOpen();
         try {
@@ -473,8 +470,8 @@ public final class PartitionLog implements AutoCloseable {
         return damage;
     }
 
-    /// Whether this very batch lies at an offset of the log. What a leader stamps on it is not compared, and of its
-    /// records the checksum only.
+    /// Whether the log has this batch at the offset. Compares only the size and the CRC, not the fields that a leader
+    /// stamps outside the CRC.
     public boolean holds(ByteBuffer batch, Offset at) throws IOException {
         state.checkOpen();
         try {
@@ -484,9 +481,9 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// As [#read], for readers of committed records: up to the last stable offset, and with what was aborted (P3).
+    /// Reads like [#read], but only up to the last stable offset, and also returns the aborted transactions (P3).
     ///
-    /// @param highWatermark the one that the read goes by
+    /// @param highWatermark the high watermark that bounds this read
     public CommittedRead readCommitted(Offset from, int maxBytes, Offset highWatermark) throws IOException {
         state.checkOpen();
         try {
@@ -496,8 +493,7 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// The first record before `upTo` that is not earlier than the time, with its own time; empty if there is
-    /// none.
+    /// Returns the offset and timestamp of the first record before `upTo` with at least the given timestamp, if any.
     public Optional<TimestampAndOffset> findByTimestamp(long timestampMillis, Offset upTo) throws IOException {
         state.checkOpen();
         try {
@@ -507,7 +503,7 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// The first of the records before `upTo` that have the latest time (KIP-734); empty if none has a time.
+    /// Returns the first record with the largest timestamp before `upTo` (KIP-734); empty if none has a timestamp.
     public Optional<TimestampAndOffset> findLatest(Offset upTo) throws IOException {
         state.checkOpen();
         try {
@@ -517,15 +513,15 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// Before this offset everything is decided (P3): it is below the high watermark, and of no transaction that is
-    /// open. To be asked once per read, with the watermark that the read goes by.
+    /// Returns the last stable offset (P3): all earlier records are below the high watermark and in no open
+    /// transaction. Call it once per read, with that read's high watermark.
     public Offset lastStableOffset(Offset highWatermark) {
         return new Offset(state.view().lastStableOffset(highWatermark.value()));
     }
 
-    /// The aborted transactions that have something in [`from`, `to`), by their markers.
+    /// Returns the aborted transactions that overlap [`from`, `to`), in the order of their markers.
     ///
-    /// @param to not after what [#lastStableOffset] has said
+    /// @param to at most the result of [#lastStableOffset]
     List<AbortedTransaction> abortedTransactions(Offset from, Offset to) throws IOException {
         state.checkOpen();
         return reader.abortedTransactions(from.value(), to.value());
@@ -536,8 +532,8 @@ public final class PartitionLog implements AutoCloseable {
         return state.view().epochs().epochAt(offset);
     }
 
-    /// The largest epoch of this log that is not after the asked one, and where its records end (KIP-101, KIP-279).
-    /// If all are after it: the asked epoch, and where the first of them starts.
+    /// Returns this log's largest epoch that is at most `epoch`, with its end offset (KIP-101, KIP-279). If all epochs
+    /// are larger, returns `epoch` with the start offset of the first one.
     public EpochEnd endOffsetForEpoch(LeaderEpoch epoch) {
         return state.view().endOfEpoch(epoch);
     }

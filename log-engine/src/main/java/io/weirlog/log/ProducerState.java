@@ -19,10 +19,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// What one partition knows of one producer; see [ProducerTable]. Not thread-safe.
+/// One producer's state in one partition; see [ProducerTable]. Not thread-safe.
 final class ProducerState {
     private static final Accepted ACCEPTED = new Accepted();
-    /// Further back than any producer sends again.
+    /// No producer retries a batch that is this many records old.
     private static final int OLD_RECORDS_MAX = 1 << 30;
 
     private final ArrayDeque<Appended> batches;
@@ -31,7 +31,7 @@ final class ProducerState {
     private OptionalInt coordinatorEpoch;
     private OptionalLong transactionStart;
 
-    /// On the table's idle clock: when it was last seen to have appended something.
+    /// When the producer was last seen active, on the table's idle clock.
     private long seenMillis;
 
     private boolean active = true;
@@ -54,7 +54,7 @@ final class ProducerState {
         this.transactionStart = entry.transactionStart();
     }
 
-    /// A copy, to go on with while this one stays.
+    /// Creates a copy that can change independently.
     ProducerState(ProducerState other) {
         this.epoch = other.epoch;
         this.batches = new ArrayDeque<>(other.batches);
@@ -82,12 +82,12 @@ final class ProducerState {
         return transactionStart;
     }
 
-    /// @param state what is known of the batch's producer, if it has one
+    /// @param state the state of the batch's producer; null if it is unknown or the batch has none
     static SequenceCheckResult judge(@Nullable ProducerState state, RecordBatch batch) {
         if (state != null) {
             return state.judge(batch);
         }
-        // Were it taken, one before it that is still on its way could not be told from one that has long been there.
+        // If this batch were accepted, an earlier one still in flight would look like an old duplicate.
         return batch.hasProducer() && batch.baseSequence() != 0 ? new UnknownProducer(batch.baseSequence()) : ACCEPTED;
     }
 
@@ -123,7 +123,7 @@ final class ProducerState {
         return batch.lastOffsetDelta() < recordsBetween && recordsBetween < OLD_RECORDS_MAX;
     }
 
-    /// A batch of a newer epoch is of the next transaction: the marker of this one is still on its way.
+    /// A batch of a newer epoch belongs to the next transaction: the open one's marker has not arrived yet.
     private SequenceCheckResult inTransaction(RecordBatch batch) {
         return transactionStart.isEmpty() || (batch.isTransactional() && batch.producerEpoch() == epoch)
                 ? ACCEPTED
@@ -139,7 +139,7 @@ final class ProducerState {
         return transactionStart.isPresent() && batchEpoch == epoch;
     }
 
-    /// What to do with a marker; empty if it is to be written. See [MarkerResult].
+    /// Returns the reason to skip a marker, or empty if it must be written. See [MarkerResult].
     ///
     /// @param epochRises see [ProducerAdmission#judge(TransactionMarker, boolean)]
     Optional<MarkerResult> judge(TransactionMarker marker, boolean epochRises) {
@@ -162,7 +162,7 @@ final class ProducerState {
                 transactionStart.isEmpty() ? new MarkerResult.AlreadyWritten() : new MarkerResult.Late(epoch));
     }
 
-    /// Takes in a batch of records.
+    /// Applies a data batch.
     ///
     /// @return whether it begins a transaction
     boolean appended(RecordBatch batch, long baseOffset) {
@@ -174,7 +174,7 @@ final class ProducerState {
             batches.removeFirst();
         }
         batches.addLast(Appended.of(batch, baseOffset));
-        // Compaction empties batches, and only of transactions that are decided.
+        // An empty batch opens no transaction: compaction only empties batches of completed ones.
         if (batch.isTransactional() && transactionStart.isEmpty() && batch.recordCount() > 0) {
             transactionStart = OptionalLong.of(baseOffset);
             return true;
@@ -182,7 +182,7 @@ final class ProducerState {
         return false;
     }
 
-    /// Takes in a control batch, of which only the epoch is known.
+    /// Applies only a batch's producer epoch and timestamp, and marks the producer as active.
     void enter(RecordBatch batch) {
         if (batch.producerEpoch() != epoch) {
             epoch = batch.producerEpoch();
@@ -192,9 +192,9 @@ final class ProducerState {
         active = true;
     }
 
-    /// Takes in a marker.
+    /// Applies a transaction marker.
     ///
-    /// @return where the transaction began that it ends
+    /// @return the first offset of the transaction that it ends, if one was open
     OptionalLong ended(RecordBatch batch, int newCoordinatorEpoch) {
         enter(batch);
         coordinatorEpoch = OptionalInt.of(newCoordinatorEpoch);
@@ -203,7 +203,7 @@ final class ProducerState {
         return start;
     }
 
-    /// Whether it has been without an append since that long, and without an open transaction.
+    /// Whether the producer has no open transaction and has not appended for `idleMillisMax`.
     ///
     /// @param nowMillis on the table's idle clock
     boolean isIdle(long nowMillis, long idleMillisMax) {

@@ -11,8 +11,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// What a partition knows of its idempotent and transactional producers (KIP-98), as far as its log says it: which
-/// batch each may send next, its last five to tell a repeated one, and its open transaction. Pure; not thread-safe.
+/// The state of a partition's idempotent and transactional producers (KIP-98), derived from its log. It holds each
+/// producer's next sequence, its last five batches to detect duplicates, and its open transaction. Pure; not
+/// thread-safe.
 ///
 /// | Producer | Batch | Verdict |
 /// |---|---|---|
@@ -26,24 +27,24 @@ import java.util.TreeMap;
 /// | known | anything else | out of order |
 /// | in a transaction | would be accepted, but is not transactional, or of a newer epoch | outside of the transaction |
 ///
-/// What is in a log already is taken in from any sequence on: its beginning may have been deleted.
+/// Batches that are already in a log are applied whatever their sequence, since earlier ones may have been deleted.
 ///
-/// Sequences count records and go from 2³¹ − 1 to 0.
+/// Sequences count records and wrap from 2³¹ − 1 to 0.
 ///
-/// Whoever writes may name himself anew each time, so there are bounds: producers are forgotten once they have been
-/// idle for long, and of too many the ones that have been idle longest.
+/// A client may use a new producer id for every write, so the table is bounded. Idle producers expire, and a full table
+/// evicts those that have been idle longest.
 public final class ProducerTable {
-    /// As many as a producer may have in flight.
+    /// The number of batches that a producer may have in flight.
     static final int BATCHES_KEPT = 5;
     /// Several MB of memory, and 1.4 MB for each snapshot.
     static final int PRODUCERS_MAX = 10_000;
-    /// How many with an open transaction are passed over for one that may be forgotten.
+    /// The most producers with an open transaction that one eviction pass skips.
     private static final int PASSED_OVER_MAX = 16;
-    /// By how much the clock is believed to have advanced between two looks at who is idle.
+    /// The most that the idle clock advances between two expiry checks.
     static final long CLOCK_STEP_MILLIS_MAX = RetentionClock.STEP_MILLIS_MAX;
 
     private final int producersMax;
-    /// Whoever has appended last is the last one.
+    /// Ordered by last append, the most recent last.
     private final LinkedHashMap<Long, ProducerState> producers = new LinkedHashMap<>();
     /// Open transactions by their first offset, which no two share.
     private final TreeMap<Long, Long> openTransactions = new TreeMap<>();
@@ -112,7 +113,7 @@ public final class ProducerTable {
         this.producersMax = producersMax;
     }
 
-    /// The table as a snapshot has kept it.
+    /// Restores a table from a snapshot's entries.
     public static ProducerTable of(List<Entry> entries) {
         var table = new ProducerTable();
         entries.stream()
@@ -128,20 +129,20 @@ public final class ProducerTable {
         entry.transactionStart().ifPresent(start -> openTransactions.put(start, entry.producerId()));
     }
 
-    /// Judges the batches of one append, each as if those before it that were accepted were in the log.
+    /// Returns the checks for one append. Each batch is checked as if the accepted ones before it were in the log.
     ///
-    /// @param endOffset where the first of them would go
+    /// @param endOffset the offset that the first batch would get
     ProducerAdmission admission(long endOffset) {
         return new ProducerAdmission(producers, endOffset, openTransactions.size() < producersMax);
     }
 
-    /// What to do with a batch that would be the next in the log (P1).
+    /// Checks the epoch and sequence of a batch that would be appended next (P1).
     SequenceCheckResult check(RecordBatch batch) {
         var producer = batch.hasProducer() ? producers.get(batch.producerId()) : null;
         return ProducerState.judge(producer, batch);
     }
 
-    /// Takes in a batch that is in the log now, wherever it came from. Batches without a producer change nothing.
+    /// Applies a batch that has entered the log, from any source. Batches without a producer change nothing.
     ///
     /// @param batch with its offsets; of control batches the records are read as well
     /// @return the transaction that it aborts, if it does; a repeated marker ends nothing
@@ -173,7 +174,7 @@ public final class ProducerTable {
                 && (producer == null || producer.transactionStart().isEmpty());
     }
 
-    /// Whether a batch ends a transaction so that [#take] gives an aborted one.
+    /// Whether [#take] would return an aborted transaction for this batch.
     boolean aborts(RecordBatch batch) {
         var producer = batch.isControl() ? producers.get(batch.producerId()) : null;
         return producer != null
@@ -206,8 +207,8 @@ public final class ProducerTable {
         };
     }
 
-    /// Whoever lets a batch into a log has checked that a marker can be read; another kind of control batch, and one
-    /// that cannot be read, still tells the producer's epoch.
+    /// Markers are validated before they enter a log. Returns empty for an unknown or unreadable control batch, which
+    /// still updates the producer's epoch.
     private static Optional<TransactionMarker> markerIn(RecordBatch batch) {
         try {
             return TransactionMarker.decode(batch);
@@ -223,14 +224,14 @@ public final class ProducerTable {
         }
     }
 
-    /// Where the first open transaction begins: nothing from there on is decided (P3).
+    /// Returns the start of the first open transaction, which bounds the last stable offset (P3).
     public OptionalLong firstOpenTransaction() {
         return firstOpen;
     }
 
-    /// Forgets producers that have appended nothing for that long and have no transaction open. The time between
-    /// two calls counts, at most an hour of it, and not what records say: so neither a clock that jumps nor a
-    /// producer of old records makes a batch that is sent again look new.
+    /// Expires producers that have been idle for `idleMillisMax` and have no open transaction. Idle time is the sum of
+    /// the intervals between calls, each capped at an hour; record timestamps do not count. So neither a clock jump nor
+    /// old timestamps make a retried batch look new.
     void forgetIdle(long nowMillis, long idleMillisMax) {
         var step = lastLookMillis.isEmpty() ? 0 : nowMillis - lastLookMillis.getAsLong();
         lastLookMillis = OptionalLong.of(nowMillis);
@@ -238,8 +239,8 @@ public final class ProducerTable {
         producers.values().removeIf(producer -> producer.isIdle(idleClockMillis, idleMillisMax));
     }
 
-    /// Forgets those that have been idle longest if there are too many. Between appends only: batches that were
-    /// judged count on what they were judged by.
+    /// Evicts the longest idle producers if there are too many. Call it only between appends, because accepted batches
+    /// rely on the state that they were checked against.
     void forgetSurplus() {
         int passedOver = 0;
         while (producers.size() > producersMax && passedOver < PASSED_OVER_MAX) {
@@ -259,7 +260,7 @@ public final class ProducerTable {
         return producers.size();
     }
 
-    /// By producer id.
+    /// Returns the entries sorted by producer id.
     public List<Entry> entries() {
         return producers.entrySet().stream()
                 .map(entry -> entry.getValue().entry(entry.getKey()))

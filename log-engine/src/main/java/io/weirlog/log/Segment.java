@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
 
 /// One file of batches with its indexes. Files are opened when they are first needed.
 ///
-/// Readers count themselves in with [#retain]: files and mapped memory stay until the last has left, so neither a
-/// deletion nor the log's closing cuts one short. Only the log's last segment, the active one, is written.
+/// Readers take a reference with [#retain]. Files and mappings stay open until the last reference is released, so
+/// neither deleting nor closing the log interrupts a read. Only the last segment, the active one, is written.
 final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
     private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
-    /// A disk that damages the indexes of one segment more often than this is not worth another try.
+    /// Limits how often a segment's indexes are rebuilt on a disk that keeps damaging them.
     private static final int REPLACEMENTS_MAX = 8;
 
     private final LogContext context;
@@ -38,28 +38,29 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
     /// Whether all of the completed segment is on stable storage, indexes included. Only under the log's sync
     /// lock.
     private boolean durable;
-    /// Whether the file is longer than its batches. By the owner.
+    /// Whether the file is longer than its batches. Owner thread only.
     private boolean preallocated;
-    /// How far the active segment went when the log was closed properly, if its indexes are to be continued.
+    /// The active segment's extent at the clean shutdown; null unless its existing indexes are reused.
     private final @Nullable Extent cleanEnd;
 
     private final IndexFiles indexFiles;
     private volatile @Nullable SegmentIndexes indexes;
-    /// Whether the index files hold what cannot be believed.
+    /// Whether the index files are known to be wrong.
     private volatile boolean indexesDamaged;
     /// Whether the batches could not be indexed anew. The segment then keeps its indexes: lookups validate each entry.
     private volatile boolean batchesDamaged;
-    /// Indexes that were replaced while readers may be in them. Under the segment's lock.
+    /// Replaced indexes that readers may still use. Guarded by the segment's lock.
     private final List<SegmentIndexes> replacedIndexes = new ArrayList<>();
-    /// Maps of a completed segment's indexes that nobody finds any more, but some may be in. Under the segment's
-    /// lock.
+    /// Index mappings of a completed segment that new readers cannot reach, but earlier ones may still use. Guarded by
+    /// the segment's lock.
     private final List<SegmentIndexes> leftIndexes = new ArrayList<>();
 
     private volatile boolean hasLeftIndexes;
-    /// Whether the log has let go of the segment, or is about to: then its files may have lost their names, and of
-    /// those who are counted in none is the log.
+    /// Whether the log has released the segment or is about to. Its files may then be renamed or unlinked, and all
+    /// remaining references may belong to readers.
     private volatile boolean leaving;
-    /// Why a leaving segment's files were not opened. Nobody may open them later: their names may be another's by then.
+    /// The failure to open a leaving segment's files. They must not be opened later, because another segment may have
+    /// their names by then.
     private volatile @Nullable DamagedLogException unopenable;
 
     private volatile @Nullable TransactionIndex transactions;
@@ -69,7 +70,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
     private volatile @Nullable SegmentFile reader;
     private volatile Storage.@Nullable WritableFile writer;
 
-    /// How far a completed segment goes.
+    /// The size and end offset of a segment.
     private record Extent(int sizeBytes, long endOffset) {}
 
     private Segment(LogContext context, long baseOffset, @Nullable Extent cleanEnd) {
@@ -80,14 +81,14 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         this.indexFiles = new IndexFiles(context, this);
     }
 
-    /// The segment to be written, with its indexes.
+    /// Returns an active segment with the given indexes.
     static Segment active(LogContext context, long baseOffset, SegmentIndexes indexes) {
         var segment = new Segment(context, baseOffset, null);
         segment.indexes = indexes;
         return segment;
     }
 
-    /// The segment to be written after a clean end. Nothing of it is opened before it is needed.
+    /// Returns the active segment after a clean shutdown. Its files are opened on first use.
     static Segment activeAfterCleanEnd(LogContext context, long baseOffset, int sizeBytes, long endOffset) {
         return new Segment(context, baseOffset, new Extent(sizeBytes, endOffset));
     }
@@ -112,14 +113,14 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return file;
     }
 
-    /// Only of a completed segment.
+    /// The segment must be completed.
     int completedBytes() {
         var extent = completed;
         Invariant.check(extent != null, "segment %s is not complete", baseOffset);
         return extent == null ? 0 : extent.sizeBytes();
     }
 
-    /// Only of a completed segment; empty if no batch has a time. Remembered, because finding it may take a walk.
+    /// Returns a completed segment's largest timestamp; empty if it has none. Cached, because it may take a scan.
     OptionalLong latestTimestampMillis(SegmentLookup lookup) throws IOException {
         var known = latestTimestampMillis;
         if (known == null) {
@@ -129,7 +130,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return known;
     }
 
-    /// Counts a reader in; false if the segment is gone.
+    /// Takes a reference for a reader. Returns false if the segment is gone.
     @Override
     public boolean retain() {
         while (true) {
@@ -143,7 +144,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// Counts a reader, or the log itself, out; the last one closes the files.
+    /// Releases a reader's or the log's reference. The last release closes the files.
     @Override
     public void release() {
         var count = references.decrementAndGet();
@@ -155,7 +156,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// Counts the log out where others may go on reading.
+    /// Releases the log's reference. Readers may still hold theirs.
     void leave() {
         leaving = true;
         release();
@@ -171,7 +172,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return transferredEnd.get();
     }
 
-    /// Counts the log out if nobody else is counted in: then no reader comes any more, and the file may be
+    /// Releases the log's reference if it is the only one. Then no reader can retain the segment, and the file may be
     /// changed.
     boolean retireIfUnused() {
         if (!references.compareAndSet(1, 0)) {
@@ -181,17 +182,17 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return true;
     }
 
-    /// Whether the files may have changed or lost their names, although a view has the segment.
+    /// Whether the files may have been changed, renamed or unlinked, although a view still has the segment.
     boolean isLeaving() {
         return leaving || references.get() == 0;
     }
 
-    /// Whether anybody but the log is counted in.
+    /// Whether a reader holds a reference.
     boolean isRead() {
         return references.get() > 1;
     }
 
-    /// Opens everything that a reader may want, so that the names of the files can go.
+    /// Opens all files that a reader may need, so that they can be renamed or unlinked.
     void openForReaders() throws IOException {
         leaving = true;
         unopenable = null;
@@ -223,7 +224,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// Says that the names of the files are about to go: those that a reader has open stay readable.
+    /// Keeps the log file readable, if it is open. Call it before the file is renamed or unlinked.
     void keepReaderOpen() throws IOException {
         var open = reader;
         if (open != null) {
@@ -231,14 +232,14 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// Opens everything that an append changes, so that it finds no open file missing when it has begun.
+    /// Opens the log file and the indexes in advance, so that an append cannot run out of file descriptors midway.
     void openForAppends(int sizeBytes) throws IOException {
         writer();
         repairIndexes(sizeBytes);
         indexes();
     }
 
-    /// Locked, so that one of the threads that find the file closed opens it for all.
+    /// Opens the file on first use. The lock ensures that only one thread opens it.
     SegmentFile reader() throws IOException {
         var open = reader;
         if (open == null) {
@@ -254,7 +255,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return open;
     }
 
-    /// Locked, so that one of the owner and the syncing thread opens the file for both.
+    /// Opens the file on first use. The lock ensures that the owner and the sync thread share one handle.
     Storage.WritableFile writer() throws IOException {
         var open = writer;
         if (open == null) {
@@ -269,7 +270,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return open;
     }
 
-    /// Locked, so that one of the threads that find the indexes closed opens them for all, or makes them anew.
+    /// Opens or rebuilds the indexes on first use. The lock ensures that only one thread does so.
     SegmentIndexes indexes() throws IOException {
         var open = indexes;
         if (open == null) {
@@ -289,8 +290,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return open;
     }
 
-    /// Lets go of the maps of a completed segment's indexes, as soon as nobody is in them. Whoever looks next maps
-    /// the files anew.
+    /// Unmaps a completed segment's indexes once no reader uses them. The next lookup maps the files again.
     @Override
     public synchronized void unmapIndexes() {
         var open = indexes;
@@ -302,8 +302,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// While the log is the only one that is counted in, nobody is left who has found them: whoever comes now finds
-    /// others.
+    /// If the log holds the only reference, no reader uses the old mappings, and later readers get new ones.
     private synchronized void closeLeftIndexes() {
         if (references.get() == 1 && !leaving) {
             leftIndexes.forEach(SegmentIndexes::close);
@@ -312,7 +311,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// Locked, so that one of the threads that want the index opens it for all.
+    /// Opens the transaction index on first use. The lock ensures that only one thread opens it.
     TransactionIndex transactions() throws IOException {
         var open = transactions;
         if (open == null) {
@@ -351,8 +350,8 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return replacedTransactions.size() < REPLACEMENTS_MAX;
     }
 
-    /// Whether it is known that no aborted transaction has its marker here. For readers that are not counted in: of a
-    /// segment that is gone nothing is known, since its index may have lost its name before it was opened.
+    /// Whether the segment is known to have no aborted transaction. The caller needs no reference. False for a segment
+    /// that is gone, because its index may have been unlinked before it was opened.
     boolean isKnownToAbortNothing() {
         var open = transactions;
         return open != null && open.isEmpty() && references.get() > 0;
@@ -373,23 +372,23 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return indexFiles;
     }
 
-    /// Says that `seen` tell of batches that are not there. By any thread. The indexes of a completed segment are
-    /// made anew at once, in memory: the names of the files may by now be those of another segment. The owner
-    /// replaces the files with [#repairIndexes], and the indexes of the active segment, to which only it adds.
+    /// Reports that the indexes `seen` do not match the batches. Any thread may call it. A completed segment's indexes
+    /// are rebuilt at once, but only in memory, because another segment may have the file names by now. The owner later
+    /// replaces the files in [#repairIndexes]. It also rebuilds the active segment's indexes, as their only writer.
     ///
-    /// Locked, so that one of the threads that find the damage makes the new ones for all.
+    /// The lock ensures that only one of the threads that find the damage rebuilds them.
     void rejectIndexes(SegmentIndexes seen) throws IOException {
         reject(seen, "an index entry does not fit the log", null);
     }
 
-    /// The same of index files that do not fit batches which have just proved sound.
+    /// Rejects index files that do not match batches which were just validated.
     void rejectIndexFiles() throws IOException {
         batchesDamaged = false;
         reject(indexes(), "the index files do not fit the log", null);
         latestTimestampMillis = null; // It may have come from a shortened time index.
     }
 
-    /// The same of indexes with a page that cannot be read or written.
+    /// Rejects indexes with a mapped page that cannot be read or written.
     ///
     /// @param error how the JVM reports that: at the access, or some calls later
     void rejectUnreadable(SegmentIndexes seen, InternalError error) throws IOException {
@@ -425,8 +424,8 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         indexesDamaged = false;
     }
 
-    /// Puts new index files in place of damaged ones; the old ones may be mapped. By the owner, of a segment
-    /// that is in the log and has `sizeBytes`. While the disk is full, a completed segment keeps its indexes in
+    /// Replaces damaged index files with new ones, since the old ones may be mapped. Owner thread only. The segment
+    /// must be in the log and have `sizeBytes`. While the disk is full, a completed segment keeps its indexes in
     /// memory, and the next call tries again.
     synchronized void repairIndexes(int sizeBytes) throws IOException {
         var old = indexes;
@@ -451,8 +450,8 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// Says that no batch will follow. By the owner. May be called again, also after it could not open a file: then
-    /// nothing has changed.
+    /// Closes the segment for appends. Owner thread only. Idempotent, and may be retried after a failure to open a
+    /// file, which changes nothing.
     void complete(int sizeBytes, long endOffset) throws IOException {
         if (isCompleted()) {
             return;
@@ -462,11 +461,11 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         var latest = indexes().largestTimestampMillis();
         latestTimestampMillis = latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
         completed = new Extent(sizeBytes, endOffset);
-        // They were mapped once for each time that they grew.
+        // Frees the mappings that accumulated, one for each time the indexes grew.
         unmapIndexes();
     }
 
-    /// Ends the indexes of the active segment; of those that are damaged, new ones. By the owner.
+    /// Finishes the active segment's indexes, rebuilding them first if they are damaged. Owner thread only.
     void finishIndexes(int sizeBytes) throws IOException {
         repairIndexes(sizeBytes);
         var ended = indexes();
@@ -479,7 +478,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
     }
 
-    /// Takes off what was allocated in advance and is not used (KAFKA-5431).
+    /// Truncates the unused preallocated space (KAFKA-5431).
     void trim(int sizeBytes) throws IOException {
         if (preallocated) {
             writer().truncate(sizeBytes);
@@ -491,14 +490,14 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return durable;
     }
 
-    /// Makes what was written durable, and of a completed segment the indexes too. Under the log's sync lock.
+    /// Syncs the written batches, and also the indexes if the segment is completed. Requires the log's sync lock.
     void sync() throws IOException {
-        // Asked first: a segment that is completed meanwhile is synced once more, indexes included.
+        // Read before the sync: a segment that is completed meanwhile is synced again, with its indexes.
         var complete = completed != null;
         writer().syncData();
-        // With every sync: whether a transaction was aborted cannot be asked of the segment alone.
+        // Synced every time, because this segment's batches alone cannot rebuild the transaction index.
         transactions().sync();
-        // A segment that was deleted meanwhile has lost its name, and its indexes would be made anew.
+        // Skips a segment that was deleted meanwhile, because syncing would recreate its index files.
         if (complete && context.storage().exists(file)) {
             SegmentIndexes.sync(context, baseOffset);
             durable = true;
@@ -510,7 +509,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return completed != null;
     }
 
-    /// The completed segment has become durable together with others. Under the log's sync lock.
+    /// Marks the completed segment as durable after a shared sync. Requires the log's sync lock.
     void syncedWithOthers() throws IOException {
         durable = true;
         closeWriter();
@@ -563,7 +562,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
     static Segment create(LogContext context, long baseOffset) throws IOException {
         var segment = active(context, baseOffset, SegmentIndexes.create(context, baseOffset));
         try {
-            // A file of this name would be left of a roll that was undone; nothing of it counts.
+            // An existing file of this name is left over from an undone roll, so its contents are discarded.
             segment.writer().truncate(0);
             segment.transactions = TransactionIndex.create(context, baseOffset);
             if (context.config().preallocate()) {
