@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Says who may do what: users, tokens, access rules and quotas. Passwords and tokens are made and hashed here; no
-/// broker sees them. Every call blocks for at most the client's request timeout and throws a [WeirlogException] if it
-/// fails; a call that is repeated for a lost answer is done once. Thread-safe.
+/// Manages users, tokens, access rules and quotas. It generates tokens and hashes passwords and tokens locally, so
+/// these calls send neither to a broker. Every call blocks for at most the client's request timeout and throws a
+/// [WeirlogException] if it fails. A call retried after a lost response takes effect once. Thread-safe.
 public final class Access {
     private final UnaryCalls calls;
     private final MetadataCache metadata;
@@ -41,7 +41,7 @@ public final class Access {
         return new Roles(calls, metadata, timeout);
     }
 
-    /// The calls about the user who has logged in.
+    /// Returns the API for the logged-in user's own account.
     public SelfService self() {
         return new SelfService(calls, metadata, timeout);
     }
@@ -49,7 +49,7 @@ public final class Access {
     /// Makes a user who logs in with a password.
     ///
     /// @param password not kept; clear it afterwards
-    /// @throws WeirlogException `USER_EXISTS`, `INVALID_CREDENTIALS` for a name that nobody can have
+    /// @throws WeirlogException `USER_EXISTS`, or `INVALID_CREDENTIALS` for an invalid name
     public void createUser(String name, char[] password) {
         var request = CreateUserRequest.newBuilder()
                 .setName(name)
@@ -60,7 +60,7 @@ public final class Access {
                 .getMetadataIndex());
     }
 
-    /// Gives a user another password; the former one is good for nothing then.
+    /// Changes a user's password, which invalidates the old one.
     ///
     /// @param password not kept; clear it afterwards
     /// @throws WeirlogException `UNKNOWN_USER`
@@ -74,7 +74,7 @@ public final class Access {
                 .getMetadataIndex());
     }
 
-    /// Takes away a user's password, tokens and roles. Rules and quotas stay, for whoever has that name.
+    /// Deletes a user's password, tokens and role grants. Rules and quotas remain and apply to any user of that name.
     ///
     /// @throws WeirlogException `UNKNOWN_USER`, or `WOULD_LOCK_OUT`
     public void deleteUser(String name) {
@@ -95,7 +95,7 @@ public final class Access {
                 .getMetadataIndex());
     }
 
-    /// Those who have a password.
+    /// Lists the users who have a password.
     public List<UserListing> listUsers() {
         var users = new ArrayList<UserListing>();
         var pageToken = "";
@@ -108,7 +108,7 @@ public final class Access {
         return users;
     }
 
-    /// Makes a token with which a program is a user until it expires or is revoked.
+    /// Creates a token that authenticates as the user until it expires or is revoked.
     ///
     /// @param lifetime at most 10 years
     /// @param description what it is for; may be empty
@@ -150,11 +150,11 @@ public final class Access {
         return tokens;
     }
 
-    /// Changes rules: all of them or none.
+    /// Removes and adds rules atomically.
     ///
-    /// @param remove those that are not there stay so; at most 1,000 rules with those to add
-    /// @param add those that are there stay so
-    /// @param force does it even if this client could not take it back
+    /// @param remove the rules to remove, if they exist; both collections together may hold at most 1,000 rules
+    /// @param add the rules to add, unless they exist
+    /// @param force applies the change even if this client loses the right to undo it
     /// @throws WeirlogException `INVALID_RULE`, `UNKNOWN_ROLE`, or `WOULD_LOCK_OUT` without `force`
     public void alterRules(Collection<AccessRule> remove, Collection<AccessRule> add, boolean force) {
         var request = AlterRulesRequest.newBuilder().setForce(force).setRequestId(ToProto.newRequestId());
@@ -164,7 +164,7 @@ public final class Access {
                 .getMetadataIndex());
     }
 
-    /// @param principal whose rules; [AccessRule#ANY] for those that are for everybody, and empty for all
+    /// @param principal the user whose rules to list; [AccessRule#ANY] for the wildcard rules, or empty for all rules
     public List<AccessRule> listRules(Optional<String> principal) {
         var request = ListRulesRequest.newBuilder();
         principal.ifPresent(request::setPrincipal);
@@ -187,17 +187,17 @@ public final class Access {
         return rules;
     }
 
-    /// Which rule decides whether somebody may do something, and what would have to change.
+    /// Returns the rule that allows or denies an operation, and the changes needed to allow it.
     ///
-    /// @param host the address that the principal comes from; empty: one that no rule names
-    /// @param resource the name of one
-    /// @throws WeirlogException `INVALID_RULE` if there can be no such resource, or nobody can do that to it
+    /// @param host the client's address; empty for an address that no rule names
+    /// @param resource the resource name
+    /// @throws WeirlogException `INVALID_RULE` if the resource is invalid or the operation does not apply to it
     public AccessExplanation explain(
             String principal, Optional<String> host, AccessOperation operation, ResourceType type, String resource) {
         return explain(principal, List.of(), host, operation, type, resource);
     }
 
-    /// The same for a login whose token claims roles.
+    /// Explains an access decision for a login whose token claims roles.
     ///
     /// @param principal may be empty: then only the roles and the rules for everybody count
     /// @throws WeirlogException `UNKNOWN_ROLE`
@@ -221,8 +221,8 @@ public final class Access {
 
     /// Changes some limits of a subject; the others stay.
     ///
-    /// @param set above 0
-    /// @param delete what is not limited any more
+    /// @param set the new limits, each above 0
+    /// @param delete the limits to remove
     /// @throws WeirlogException `INVALID_QUOTA`
     public void alterQuota(QuotaSubject subject, Map<QuotaKey, Double> set, Set<QuotaKey> delete) {
         var request = AlterQuotaRequest.newBuilder()
@@ -248,8 +248,8 @@ public final class Access {
 
     /// Changes some limits on a user's connections, or on the partitions and stored bytes of topics; the others stay.
     ///
-    /// @param set above 0
-    /// @param delete what is not limited any more
+    /// @param set the new limits, each above 0
+    /// @param delete the limits to remove
     /// @param owner only for topics: the user whose share they are; empty: the owner stays
     /// @throws WeirlogException `INVALID_QUOTA`, or `INVALID_REQUEST` below feature level 3
     public void alterCapacityQuota(
@@ -259,7 +259,7 @@ public final class Access {
                 .getMetadataIndex());
     }
 
-    /// Returns those limits with their use. A broker of version 0.2.0 has none.
+    /// Lists the capacity quotas with their usage. A broker of version 0.2.0 has none.
     public List<CapacityQuota> listCapacityQuotas() {
         var quotas = new ArrayList<CapacityQuota>();
         var request = ListCapacityQuotasRequest.newBuilder();

@@ -3,12 +3,12 @@ package io.weirlog.client;
 import java.util.List;
 import java.util.Optional;
 
-/// Why somebody may or may not do something.
+/// Explains why an operation is allowed or denied.
 ///
-/// @param decidedBy empty: no rule allows it, or none is asked, since the user is a super user
-/// @param denials all rules that deny it: each would have to go
+/// @param decidedBy the deciding rule; empty if no rule matches or the user is a super user
+/// @param denials all rules that deny the operation; each must be removed to allow it
 /// @param missing the rule that would have to be added; empty if one allows it
-/// @param elsewhere rules that decide it for some addresses only, where none was asked about
+/// @param elsewhere the rules that apply only to certain addresses, if the request named no address
 public record AccessExplanation(
         boolean allowed,
         Optional<AccessRule> decidedBy,

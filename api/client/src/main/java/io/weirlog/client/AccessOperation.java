@@ -14,6 +14,6 @@ public enum AccessOperation {
     DESCRIBE_CONFIGS,
     ALTER_CONFIGS,
     IDEMPOTENT_WRITE,
-    /// One that this client is too old for.
+    /// An operation that this client version does not know.
     UNKNOWN
 }

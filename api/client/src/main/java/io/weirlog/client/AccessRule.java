@@ -2,10 +2,10 @@ package io.weirlog.client;
 
 import java.util.Locale;
 
-/// Allows or denies something. What no rule allows is denied, and a rule that denies wins over all that allow.
+/// Allows or denies an operation. Access is denied by default, and a deny rule overrides all allow rules.
 ///
-/// @param resource the name of one, or `*` for all of the type
-/// @param prefix whether all are meant whose names begin with `resource`
+/// @param resource a resource name, or `*` for all resources of the type
+/// @param prefix whether the rule matches all names that begin with `resource`
 /// @param principal the name of a user, or `*` for everybody; empty in a rule for a role
 /// @param host an address, a block such as `10.0.0.0/8`, or `*` for any
 /// @param role the name of a role; empty in a rule for a user
@@ -53,22 +53,22 @@ public record AccessRule(
         return new AccessRule(type, resource, prefix, principal, ANY, operation, true);
     }
 
-    /// The same rule for this address or block only.
+    /// Returns a copy restricted to this address or CIDR block.
     public AccessRule from(String newHost) {
         return new AccessRule(type, resource, prefix, principal, newHost, operation, allow, role);
     }
 
-    /// The rule that denies the same.
+    /// Returns a copy that denies the operation.
     public AccessRule denied() {
         return new AccessRule(type, resource, prefix, principal, host, operation, false, role);
     }
 
-    /// As [#allow] reads it.
+    /// Returns the resource pattern in the syntax of [#allow].
     public String pattern() {
         return prefix ? resource + ANY : resource;
     }
 
-    /// For people: "ann may read topic orders-* from 10.0.0.0/8".
+    /// Returns a readable form, such as "ann may read topic orders-* from 10.0.0.0/8".
     @Override
     public String toString() {
         var user = principal.equals(ANY) ? "everybody" : principal;

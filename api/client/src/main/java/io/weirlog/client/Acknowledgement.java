@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A record is in the log: where, and what its acknowledgement is worth.
+/// The result of a successful send: the record's position and its durability.
 public final class Acknowledgement {
     private final BatchReceipt receipt;
     private final int recordIndex;
@@ -23,8 +23,8 @@ public final class Acknowledgement {
         return receipt.partition().partition();
     }
 
-    /// Empty with [Acks#NONE], and if so many attempts were not answered that the broker remembers no more where the
-    /// first one led.
+    /// Returns the record's offset. It is empty with [Acks#NONE], and for a retried duplicate whose original offset the
+    /// broker no longer remembers.
     public OptionalLong offset() {
         var base = receipt.baseOffset();
         return base.isPresent() ? OptionalLong.of(base.getAsLong() + recordIndex) : base;
@@ -40,12 +40,12 @@ public final class Acknowledgement {
         return receipt.appendTime();
     }
 
-    /// How many replicas held it by then.
+    /// Returns how many replicas held the record when it was acknowledged.
     public int acknowledgedBy() {
         return receipt.acknowledgedBy();
     }
 
-    /// How safely these replicas hold it; empty if the broker did not say.
+    /// Returns how durably the replicas hold the record, or empty if the broker did not report it.
     public Optional<Durability> durability() {
         return receipt.durability();
     }

@@ -1,12 +1,12 @@
 package io.weirlog.client;
 
-/// When a write counts as done.
+/// Determines when the broker acknowledges a write.
 public enum Acks {
-    /// As soon as the leader has taken it in: it may still be lost, and its offset stays unknown.
+    /// Acknowledges as soon as the leader accepts the write. The record may still be lost, and its offset is unknown.
     NONE(io.weirlog.v1.Acks.ACKS_NONE),
-    /// When the leader's own log holds it as safely as the topic's durability says.
+    /// Acknowledges when the leader has stored the write with the topic's durability.
     LEADER(io.weirlog.v1.Acks.ACKS_LEADER),
-    /// When every in-sync replica holds it as safely as the topic's durability says.
+    /// Acknowledges when every in-sync replica has stored the write with the topic's durability.
     ALL(io.weirlog.v1.Acks.ACKS_ALL);
 
     private final io.weirlog.v1.Acks proto;

@@ -30,8 +30,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Administers topics and looks things up. Every call blocks for at most the client's request timeout and throws a
-/// [WeirlogException] if it fails; a call that is repeated for a lost answer is done once. Thread-safe.
+/// Administers topics and the cluster. Every call blocks for at most the client's request timeout and throws a
+/// [WeirlogException] if it fails. A call retried after a lost response takes effect once. Thread-safe.
 public final class Admin {
     private static final int ELECTIONS_PER_REQUEST = 1_000;
     private static final Duration VERSION_WAIT_MAX = Duration.ofSeconds(2);
@@ -51,7 +51,7 @@ public final class Admin {
         return new Access(calls, metadata, timeout);
     }
 
-    /// Asks why something does not work as it should.
+    /// Returns the API for diagnosing problems.
     public Explain explain() {
         return new Explain(calls, timeout);
     }
@@ -128,9 +128,9 @@ public final class Admin {
         return FromProto.description(answer.getTopic());
     }
 
-    /// Adds partitions to a topic; records keep theirs.
+    /// Adds partitions to a topic. Existing records do not move.
     ///
-    /// @param partitions how many the topic is to have then: more than now
+    /// @param partitions the new total, which must exceed the current count
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `INVALID_PARTITION_COUNT`, `INVALID_REPLICATION_FACTOR`
     public TopicDescription createPartitions(String topic, int partitions) {
         var request = CreatePartitionsRequest.newBuilder()
@@ -143,8 +143,7 @@ public final class Admin {
         return FromProto.description(answer.getTopic());
     }
 
-    /// Elects leaders for these partitions, where that is needed and can be done; each is answered for by itself, in
-    /// their order.
+    /// Elects leaders for these partitions where needed and possible. Returns one result for each, in the given order.
     public List<ElectedPartition> electLeaders(LeaderElection kind, List<PartitionRef> partitions) {
         var elected = new ArrayList<ElectedPartition>(partitions.size());
         for (var from = 0; from < partitions.size(); from += ELECTIONS_PER_REQUEST) {
@@ -168,7 +167,7 @@ public final class Admin {
         delete(DeleteTopicRequest.newBuilder().setName(topic));
     }
 
-    /// Deletes a topic only if it is still this one.
+    /// Deletes a topic only if it still has this id.
     ///
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `TOPIC_ID_MISMATCH`
     public void deleteTopic(String topic, TopicId id) {
@@ -195,7 +194,7 @@ public final class Admin {
                 ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout));
     }
 
-    /// What each node runs, in the order of their ids. Takes two seconds if one of them is silent.
+    /// Returns each node's roles and version, ordered by id. Takes two seconds if a node does not respond.
     public List<NodeDescription> describeNodes() {
         var request = DescribeClusterRequest.newBuilder().setWithVersions(true).build();
         var answer = calls.call(ClusterServiceGrpc.getDescribeClusterMethod(), request, timeout);
@@ -213,12 +212,12 @@ public final class Admin {
         }
     }
 
-    /// What is wrong with the cluster, the worst first; empty if nothing is.
+    /// Returns the cluster's problems, most severe first. The list is empty for a healthy cluster.
     public List<HealthProblem> checkHealth() {
         return health().problems();
     }
 
-    /// The same, with what is good to know besides.
+    /// Returns the cluster's problems together with informational notices.
     public ClusterHealth health() {
         var request = CheckHealthRequest.getDefaultInstance();
         var health = calls.call(ClusterServiceGrpc.getCheckHealthMethod(), request, timeout);
@@ -242,14 +241,14 @@ public final class Admin {
         return FromProto.stopCheck(calls.call(ClusterServiceGrpc.getCheckStopMethod(), request, timeout));
     }
 
-    /// Moves a broker's leaderships away, as before a stop; [#checkStop] tells how far that is.
+    /// Starts moving leaderships off a broker, as before a shutdown. [#checkStop] reports the progress.
     ///
     /// @throws WeirlogException `UNKNOWN_BROKER`
     public void drainBroker(BrokerId broker) {
         drain(broker, false);
     }
 
-    /// Calls a drain off: the broker is in service again. One that is down returns to service when it is back.
+    /// Cancels a drain and returns the broker to service. A broker that is down returns to service when it restarts.
     ///
     /// @throws WeirlogException `UNKNOWN_BROKER`
     public void cancelDrain(BrokerId broker) {
@@ -268,7 +267,7 @@ public final class Admin {
         metadata.saw(answer.getMetadataIndex());
     }
 
-    /// Makes the cluster forget a broker that is gone for good.
+    /// Removes a permanently stopped broker from the cluster's metadata.
     ///
     /// @throws WeirlogException `UNKNOWN_BROKER`; `INVALID_REQUEST` while it serves, or has replicas
     public void unregisterBroker(BrokerId broker) {
@@ -280,10 +279,10 @@ public final class Admin {
                 .getMetadataIndex());
     }
 
-    /// Lets all nodes use what a newer version brought. There is no way back to the older one from then on.
+    /// Raises the cluster's feature level. Nodes cannot be downgraded to a version without that level afterwards.
     ///
     /// @param featureLevel empty: the highest that every registered node supports
-    /// @param dryRun only tells whether it could be done
+    /// @param dryRun only checks whether the upgrade is possible
     /// @throws WeirlogException `INVALID_REQUEST` that names the nodes which do not support it
     public FeatureUpgrade upgradeCluster(OptionalInt featureLevel, boolean dryRun) {
         var request = UpgradeClusterRequest.newBuilder().setDryRun(dryRun).setRequestId(ToProto.newRequestId());
@@ -293,8 +292,8 @@ public final class Admin {
         return new FeatureUpgrade(answer.getFeatureLevelBefore(), answer.getFeatureLevel());
     }
 
-    /// The feature levels above that of the cluster, the next one first, as far as the node that answers knows
-    /// them. Other nodes may not support them yet.
+    /// Returns the feature levels above the cluster's that the responding node knows, in ascending order. Other nodes
+    /// may not support them yet.
     public List<FeatureLevel> newerFeatureLevels() {
         var request = UpgradeClusterRequest.newBuilder().setDryRun(true).build();
         return calls.call(ClusterServiceGrpc.getUpgradeClusterMethod(), request, timeout).getNewerLevelsList().stream()
@@ -302,9 +301,9 @@ public final class Admin {
                 .toList();
     }
 
-    /// The offsets that a reader starting there would begin at, for all partitions of a topic, in order.
+    /// Resolves a position to an offset in each partition of a topic, in partition order.
     ///
-    /// @throws WeirlogException `UNKNOWN_TOPIC`, or what is wrong with the first partition that cannot tell
+    /// @throws WeirlogException `UNKNOWN_TOPIC`, or the error of the first partition whose lookup fails
     public List<PartitionOffset> listOffsets(String topic, StartAt position) {
         var partitions = describeTopic(topic).partitions().size();
         return listOffsets(
@@ -314,15 +313,15 @@ public final class Admin {
                 position);
     }
 
-    /// The same for these partitions, in their order.
+    /// Resolves a position to an offset in each of these partitions, in the given order.
     public List<PartitionOffset> listOffsets(Collection<PartitionRef> partitions, StartAt position) {
         return new OffsetLookup(calls, ToProto.start(position), timeout).find(partitions);
     }
 
-    /// Deletes the records before an offset, in each of these partitions; each is answered for by itself. The high
-    /// watermark is the largest offset that can be asked for: [#listOffsets] finds it at [StartAt#latest]. What is
-    /// refused tells why: `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `OFFSET_OUT_OF_RANGE`, `POLICY_VIOLATION` for
-    /// topics that are only compacted, or what kept the leader from answering.
+    /// Deletes the records before an offset in each partition, and returns one outcome for each. The largest valid
+    /// offset is the high watermark, which [#listOffsets] returns for [StartAt#latest]. A partition can fail with
+    /// `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `OFFSET_OUT_OF_RANGE`, `POLICY_VIOLATION` for a compact-only topic, or the
+    /// error that kept its leader from responding.
     ///
     /// @param before the first offset that stays, by partition
     /// @throws WeirlogException if no broker can be reached

@@ -1,13 +1,13 @@
 package io.weirlog.client;
 
-/// How a group divides its partitions among its members. The members ask for one, and the group's coordinator uses what
-/// most of them ask for.
+/// The strategy that divides a group's partitions among its members. The coordinator uses the one that most members
+/// prefer.
 public enum Assignor {
-    /// Evenly over all topics together, and with every change as few partitions as possible go elsewhere.
+    /// Balances the partitions of all topics together, and moves as few as possible in a rebalance.
     STICKY(io.weirlog.v1.Assignor.ASSIGNOR_STICKY),
-    /// Evenly over all topics together, whatever was before.
+    /// Balances the partitions of all topics together, regardless of the previous assignment.
     UNIFORM(io.weirlog.v1.Assignor.ASSIGNOR_UNIFORM),
-    /// Each topic by itself, in ranges: the same numbers of several topics go to the same member.
+    /// Assigns each topic separately in ranges, so that equal partition numbers of several topics go to one member.
     RANGE(io.weirlog.v1.Assignor.ASSIGNOR_RANGE);
 
     private final io.weirlog.v1.Assignor proto;

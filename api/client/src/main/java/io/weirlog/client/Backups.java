@@ -58,7 +58,7 @@ public final class Backups {
     /// partitions that could not be completed.
     public FlushArchiveResponse flush(Optional<String> topic, Duration timeout) {
         var request = FlushArchiveRequest.newBuilder().setTopic(topic.orElse(""));
-        // One broker gets all the time, so one that answers is found first.
+        // The flush spends its whole timeout on one broker, so find a responsive one first.
         calls.call(
                 ClusterServiceGrpc.getDescribeClusterMethod(),
                 DescribeClusterRequest.getDefaultInstance(),

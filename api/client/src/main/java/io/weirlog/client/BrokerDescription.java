@@ -8,8 +8,8 @@ import io.weirlog.common.BrokerId;
 /// @param rack empty text if it has none
 /// @param fenced not serving now: it is starting, stopping or gone
 /// @param draining about to stop: its leaderships move away
-/// @param ledPartitions that it leads
-/// @param replicas of partitions that it keeps
+/// @param ledPartitions the number of partitions that it leads
+/// @param replicas the number of replicas that it hosts
 /// @param featureLevelMax the highest feature level that it supports
 public record BrokerDescription(
         BrokerId id,

@@ -2,10 +2,10 @@ package io.weirlog.client;
 
 /// What a [CapacityQuota] limits.
 public enum CapacityKey {
-    /// Of a user, at each broker.
+    /// A user's connections to each broker.
     CONNECTIONS,
-    /// Of topics, in the whole cluster.
+    /// The topics' partitions in the whole cluster.
     PARTITIONS,
-    /// Of topics, on all their replicas.
+    /// The bytes stored on all replicas of the topics.
     STORED_BYTES
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 /// @param node the node that answered
 /// @param version of the node that answered
 /// @param controllers the nodes that keep the metadata
-/// @param activeController the one that decides; empty if none is known
-/// @param featureLevel that all nodes work at
+/// @param activeController the leader of the controller quorum; empty if unknown
+/// @param featureLevel the feature level in effect on all nodes
 public record ClusterDescription(
         String clusterId,
         BrokerId node,

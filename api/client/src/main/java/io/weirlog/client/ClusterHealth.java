@@ -4,8 +4,8 @@ import java.util.List;
 
 /// How a cluster is doing.
 ///
-/// @param problems what is wrong, the worst first; empty if nothing is
-/// @param notices what is not wrong, and good to know: such as that everybody may do everything
+/// @param problems the problems, most severe first; empty for a healthy cluster
+/// @param notices informational messages, for example that access control is off
 public record ClusterHealth(List<HealthProblem> problems, List<String> notices) {
     public ClusterHealth {
         problems = List.copyOf(problems);

@@ -6,28 +6,28 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Reads partitions in offset order over one stream. For one thread at a time; only [#close] may come from another.
+/// Reads partitions in offset order. Only one thread may use it at a time, but any thread may call [#close].
 ///
-/// The broker sends ahead as far as the options' credits allow, so memory is bounded when nobody polls. A broken stream
-/// is opened again where reading stopped: no record is skipped or returned twice.
+/// The broker sends records ahead only up to the buffer limits in the options, so memory stays bounded between polls. A
+/// broken stream reopens at the current position, so no record is skipped or returned twice.
 public interface Consumer extends AutoCloseable {
-    /// The next records, waiting at most `timeout` for the first of them; empty if there are none in time. Records of
-    /// one partition come in offset order.
+    /// Returns the next records, or an empty list if none arrives within `timeout`. Records of one partition are in
+    /// offset order.
     ///
-    /// @throws OffsetOutOfRangeException if a partition has no such offset; [#seek] it to go on
+    /// @throws OffsetOutOfRangeException if a partition's position is outside its log; call [#seek] to continue
     /// @throws WeirlogException if a partition cannot be read (the others go on with the next poll),
     ///     or if no broker was reached for the client's request timeout
     /// @throws IllegalStateException if the consumer is closed or in use by another thread
     List<ConsumerRecord> poll(Duration timeout);
 
-    /// The partitions that are read; empty until the first poll has reached a broker.
+    /// Returns the assigned partitions. The set is empty until the first poll has reached a broker.
     Set<PartitionRef> assignment();
 
-    /// The offset that the next poll of this partition reads at; empty until a broker has found it.
+    /// Returns the next offset to read in this partition, or empty until a broker has resolved the start position.
     OptionalLong position(PartitionRef partition);
 
-    /// Reads on from there: the next poll returns records of that position on. Needs the partition assigned, except
-    /// that with a timestamp, earliest or latest it also asks the broker for the offset.
+    /// Sets the position from which the next poll reads an assigned partition. For a timestamp, earliest or latest, the
+    /// call asks a broker for the offset.
     ///
     /// @throws WeirlogException if the offset cannot be looked up
     void seek(PartitionRef partition, StartAt position);
@@ -35,19 +35,19 @@ public interface Consumer extends AutoCloseable {
     /// Stops returning records of these partitions, from now on.
     void pause(Collection<PartitionRef> partitions);
 
-    /// Goes on with partitions where they were paused.
+    /// Resumes paused partitions at the positions where they were paused.
     void resume(Collection<PartitionRef> partitions);
 
     Set<PartitionRef> paused();
 
-    /// Whether everything that was there has been returned: every assigned partition that is not paused was read up to
-    /// its high watermark, as the broker said after the last batch. False before partitions are assigned.
+    /// Returns whether polls have read every assigned, unpaused partition up to the high watermark that the broker last
+    /// reported. Returns false before partitions are assigned.
     boolean caughtUp();
 
-    /// The same for one partition.
+    /// Returns whether polls have read this partition up to the high watermark that the broker last reported.
     boolean caughtUp(PartitionRef partition);
 
-    /// Ends the stream. A poll under way in another thread ends with [IllegalStateException].
+    /// Closes the consumer. A poll in progress on another thread throws [IllegalStateException].
     @Override
     void close();
 }

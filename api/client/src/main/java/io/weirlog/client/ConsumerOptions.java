@@ -40,22 +40,22 @@ public final class ConsumerOptions {
         return new Builder();
     }
 
-    /// Topics of which all partitions are read.
+    /// Returns the topics whose partitions are all read.
     public Set<String> topics() {
         return topics;
     }
 
-    /// Single partitions, and where each begins.
+    /// Returns the individually added partitions with their start positions.
     public Map<PartitionRef, StartAt> partitions() {
         return partitions;
     }
 
-    /// Where reading begins in partitions that do not say otherwise; default earliest.
+    /// Returns the start position for partitions without their own. The default is earliest.
     public StartAt start() {
         return start;
     }
 
-    /// Default [Isolation#READ_UNCOMMITTED].
+    /// Returns the isolation level. The default is [Isolation#READ_UNCOMMITTED].
     public Isolation isolation() {
         return isolation;
     }
@@ -70,13 +70,14 @@ public final class ConsumerOptions {
         return bufferRecords;
     }
 
-    /// About how many bytes the broker may send ahead of the polls: one message may go beyond. Default 16 MiB.
+    /// Returns how many bytes the broker may send ahead of the polls. One message may exceed this limit. The default is
+    /// 16 MiB.
     public int bufferBytes() {
         return bufferBytes;
     }
 
-    /// Where the consumer is; default nowhere. In a rack, it reads from a follower there where one is in sync, and
-    /// from the leader otherwise (KIP-392).
+    /// Returns the consumer's rack. The default is none. A consumer with a rack reads from an in-sync follower in that
+    /// rack if there is one, and otherwise from the leader (KIP-392).
     public String rack() {
         return rack;
     }

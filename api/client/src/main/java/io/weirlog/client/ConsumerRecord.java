@@ -18,7 +18,7 @@ public final class ConsumerRecord {
     private final byte @Nullable [] value;
     private final List<RecordHeader> headers;
 
-    /// @param timestampMillis as the record format has it: -1 for none
+    /// @param timestampMillis -1 for no timestamp, as in the record format
     ConsumerRecord(
             PartitionRef partition,
             long offset,
@@ -51,7 +51,8 @@ public final class ConsumerRecord {
         return offset;
     }
 
-    /// Milliseconds since 1970: when it was written or appended, as the topic says. Empty if its writer gave none.
+    /// Returns the create time or the log append time, depending on the topic's config, in milliseconds since 1970. It
+    /// is empty if the record has no timestamp.
     public OptionalLong timestampMillis() {
         return timestampMillis == BatchFormat.NO_TIMESTAMP ? OptionalLong.empty() : OptionalLong.of(timestampMillis);
     }

@@ -4,10 +4,10 @@ import io.weirlog.common.BrokerId;
 import java.time.Duration;
 import java.util.Optional;
 
-/// A controller as the one that answered sees it.
+/// A controller's state, as seen by the responding controller.
 ///
 /// @param address where the other controllers reach it, "host:port"
-/// @param joining it catches up, and votes when it has
+/// @param joining whether it is still catching up before it becomes a voter
 /// @param progress known to the active controller only
 public record ControllerDescription(BrokerId node, String address, boolean joining, Optional<Progress> progress) {
     /// @param matchEnd one past the last log entry that it is known to have

@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Administers the controllers. Every call blocks until it is done or a time is up, and may be made again after a
-/// failure: what is done already succeeds. Thread-safe.
+/// Administers the controllers. Every call blocks until it completes or times out. Calls are idempotent, so they can be
+/// repeated after a failure. Thread-safe.
 public final class Controllers {
     /// A new controller gets the whole log or a snapshot before it votes.
     private static final Duration CHANGE_MAX = Duration.ofSeconds(90);
@@ -34,10 +34,10 @@ public final class Controllers {
                 QuorumServiceGrpc.getDescribeQuorumMethod(), DescribeQuorumRequest.getDefaultInstance(), timeout));
     }
 
-    /// Lets a node vote that was started to join and waits.
+    /// Adds a node as a voter. The node must already be running and waiting to join.
     ///
     /// @param address where the other controllers will reach it, "host:port"; it cannot be changed later
-    /// @return all who vote then
+    /// @return the voters after the change
     /// @throws WeirlogException `QUORUM_CHANGE_REFUSED`, `METADATA_UNAVAILABLE`
     public List<BrokerId> add(BrokerId node, String address) {
         var request = AddControllerRequest.newBuilder()
@@ -48,9 +48,9 @@ public final class Controllers {
                 .getVoterNodeIdsList());
     }
 
-    /// Takes the vote of a node, living or gone.
+    /// Removes a voter, whether or not the node is running.
     ///
-    /// @return all who vote then
+    /// @return the voters after the change
     /// @throws WeirlogException `QUORUM_CHANGE_REFUSED`, `METADATA_UNAVAILABLE`
     public List<BrokerId> remove(BrokerId node) {
         var request =
@@ -62,14 +62,14 @@ public final class Controllers {
     /// @param index the log entry after which the metadata have that hash
     public record MetadataHash(BrokerId node, long index, String hash) {}
 
-    /// The hash of the metadata as some node has them now.
+    /// Returns the hash of the responding node's current metadata.
     public MetadataHash hash() {
         var answer = calls.call(
                 QuorumServiceGrpc.getHashMetadataMethod(), HashMetadataRequest.getDefaultInstance(), timeout);
         return new MetadataHash(new BrokerId(answer.getNodeId()), answer.getMetadataIndex(), answer.getHash());
     }
 
-    /// All metadata as some node has them now.
+    /// Exports the responding node's current metadata.
     ///
     /// @return a metadata snapshot, as `docs/internals/formats.md` describes it
     /// @throws WeirlogException `METADATA_UNAVAILABLE`

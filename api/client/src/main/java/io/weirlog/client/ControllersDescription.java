@@ -4,9 +4,9 @@ import io.weirlog.common.BrokerId;
 import java.util.List;
 import java.util.Optional;
 
-/// Who keeps the metadata.
+/// The state of the controller quorum, which stores the metadata.
 ///
-/// @param active absent: nobody decides right now
+/// @param active the active controller; empty if there is none
 /// @param term of the newest election
 /// @param logEnd one past the last entry of the metadata log
 /// @param commitEnd one past the last entry that is committed

@@ -1,11 +1,11 @@
 package io.weirlog.client;
 
-/// What became of the wish that a partition's records before an offset be deleted.
+/// The result of deleting a partition's records before an offset.
 public sealed interface DeletionOutcome {
-    /// They are gone: that is the first offset that can be read. It is beyond the one asked for if the log began there
-    /// already.
+    /// The records are deleted. `logStartOffset` is the first readable offset, which exceeds the requested one if the
+    /// log already started later.
     record Begins(long logStartOffset) implements DeletionOutcome {}
 
-    /// They are not known to be gone.
+    /// The deletion failed, or its outcome is unknown.
     record Refused(WeirlogException why) implements DeletionOutcome {}
 }

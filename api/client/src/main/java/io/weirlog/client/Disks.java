@@ -95,8 +95,8 @@ public final class Disks {
         calls.call(ClusterServiceGrpc.getAlterCordonMethod(), request, timeout);
     }
 
-    /// Starts to move a replica to another directory of its broker; its present one cancels a move. A restart of
-    /// the broker forgets the move, so repeat the call until it returns true.
+    /// Starts moving a replica to another directory of its broker. Naming its current directory cancels a move. The
+    /// move does not survive a broker restart, so repeat the call until it returns true.
     ///
     /// @return whether the replica is in the directory
     public boolean move(BrokerId broker, PartitionRef partition, String directory) {

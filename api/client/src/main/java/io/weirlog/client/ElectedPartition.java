@@ -1,14 +1,14 @@
 package io.weirlog.client;
 
-/// What became of the election for one partition.
+/// The result of a leader election for one partition.
 public record ElectedPartition(PartitionRef partition, Outcome outcome) {
     public enum Outcome {
-        /// It has another leader now.
+        /// The partition has a new leader.
         ELECTED,
-        /// Nothing was to be done.
+        /// No election was needed.
         LEADS_ALREADY,
         UNKNOWN_PARTITION,
-        /// Nobody is there who could lead as asked.
+        /// No replica is eligible for this kind of election.
         NOT_AVAILABLE
     }
 }

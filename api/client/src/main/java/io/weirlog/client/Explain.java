@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Asks why something does not work as it should: what is so, since when, what caused it, and what to do. Every call
-/// blocks for at most the client's request timeout and throws a [WeirlogException] if it fails; `UNSUPPORTED` comes
-/// from brokers of an older version. Thread-safe.
+/// Diagnoses problems, giving the symptom, start time, cause and remedy of each. Every call blocks for at most the
+/// client's request timeout and throws a [WeirlogException] if it fails. Older brokers return `UNSUPPORTED`.
+/// Thread-safe.
 public final class Explain {
     private final UnaryCalls calls;
     private final Duration timeout;
@@ -24,7 +24,7 @@ public final class Explain {
         this.timeout = timeout;
     }
 
-    /// All that is wrong with the cluster: what [Admin#checkHealth] counts, one by one.
+    /// Explains each of the cluster problems that [Admin#checkHealth] counts.
     public Explanation cluster() {
         return ask(ExplainRequest.newBuilder().setCluster(ClusterSubject.getDefaultInstance()));
     }
@@ -55,7 +55,7 @@ public final class Explain {
                 .build();
     }
 
-    /// Why a group does not move, or is behind.
+    /// Explains why a group is stalled or lagging.
     ///
     /// @throws WeirlogException `UNKNOWN_GROUP`
     public Explanation group(String group) {
@@ -83,22 +83,22 @@ public final class Explain {
         return ask(ExplainRequest.newBuilder().setTransactionalId(transactionalId));
     }
 
-    /// How a user logs in, and what is wrong with that.
+    /// Explains how a user logs in, and any problems with the login.
     public Explanation user(String principal) {
         return ask(ExplainRequest.newBuilder().setUser(UserSubject.newBuilder().setPrincipal(principal)));
     }
 
     /// Why a user may not do something.
     ///
-    /// @param host the address that the user comes from; empty: one that no rule names
-    /// @param resource the name of one
-    /// @throws WeirlogException `INVALID_REQUEST` if there can be no such resource, or nobody can do that to it
+    /// @param host the client's address; empty for an address that no rule names
+    /// @param resource the resource name
+    /// @throws WeirlogException `INVALID_REQUEST` if the resource is invalid or the operation does not apply to it
     public Explanation user(
             String principal, Optional<String> host, AccessOperation operation, ResourceType type, String resource) {
         return user(principal, List.of(), host, operation, type, resource);
     }
 
-    /// The same for a login whose token claims roles.
+    /// Explains denied access for a login whose token claims roles.
     ///
     /// @throws WeirlogException `UNKNOWN_ROLE`
     public Explanation user(

@@ -2,11 +2,11 @@ package io.weirlog.client;
 
 import java.util.List;
 
-/// Why something does not work as it should.
+/// The result of a diagnosis.
 ///
-/// @param summary how it is doing, in a sentence
-/// @param findings what stands against it, the worst first; empty: nothing was found
-/// @param leftOut findings that are not listed, since there are so many
+/// @param summary the subject's state in one sentence
+/// @param findings the problems found, most severe first
+/// @param leftOut the number of findings omitted because there are too many
 public record Explanation(String summary, List<Finding> findings, int leftOut) {
     public Explanation {
         findings = List.copyOf(findings);

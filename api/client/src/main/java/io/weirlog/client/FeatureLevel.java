@@ -2,9 +2,9 @@ package io.weirlog.client;
 
 import java.util.List;
 
-/// What a cluster can be raised to by [Admin#upgradeCluster].
+/// A feature level that [Admin#upgradeCluster] can enable.
 ///
-/// @param changes what users notice of it, a sentence each
+/// @param changes the user-visible changes, one sentence each
 public record FeatureLevel(int level, List<String> changes) {
     public FeatureLevel {
         changes = List.copyOf(changes);

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
-/// Something that is so, and what to do about it. The texts are for people.
+/// A diagnosed condition and its remedy. The texts are meant for people, not for parsing.
 ///
-/// @param kind such as `NO_LEADER`; brokers of a newer version may tell of others
-/// @param what is so
-/// @param since empty if nobody knows
-/// @param sinceEarlier it may have been so for longer
-/// @param cause empty if nobody knows, or if `what` says it
+/// @param kind such as `NO_LEADER`; newer brokers may report additional kinds
+/// @param what a description of the condition
+/// @param since when the condition began; empty if unknown
+/// @param sinceEarlier whether it may have begun before `since`
+/// @param cause the cause; empty if it is unknown or `what` includes it
 /// @param remedy what to do
-/// @param commands for a shell, to do that or to look further
+/// @param commands shell commands that apply the remedy or investigate further
 /// @param about what the finding is about, for programs: any of `topic`, `partition`, `broker_id`, `directory`,
 ///     `group_id`, `member_id`, `transactional_id`, `principal`, `reason`, `queue`, `offset`. Keys that begin
 ///     with `finding.` hold the values of [#severity], [#causedBy] and [#commandWarnings]
@@ -91,7 +91,7 @@ public record Finding(
         return index == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(index));
     }
 
-    /// Returns what each destructive one of [#commands] loses.
+    /// Returns a warning for each destructive command in [#commands], which says what would be lost.
     public Map<String, String> commandWarnings() {
         return about.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(WARNING))

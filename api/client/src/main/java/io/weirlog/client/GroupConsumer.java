@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Reads a group's share of its topics: the group's members divide the partitions among them, and the group
-/// remembers how far it has read. For one thread at a time; only [#close] may come from another.
+/// Reads topics as a member of a consumer group. The group divides the partitions among its members and stores the
+/// committed offsets. Only one thread may use the consumer at a time, but any thread may call [#close].
 ///
 /// ```
 /// try (var consumer = client.groupConsumer(GroupOptions.builder("shipping").topic("orders").build())) {
@@ -16,46 +16,45 @@ import java.util.concurrent.CompletableFuture;
 ///     }
 /// }
 /// ```
-/// What a poll has returned counts as dealt with when the next poll begins: that is what automatic commits commit,
-/// and so nothing is skipped, while records since the last commit come again to whoever reads on after a crash.
-/// [#close] on the thread that polled says the same; on another thread, such as a shutdown hook, it cannot know how
-/// far the records of the last poll are, and leaves them to whoever reads on.
+/// The records of a poll count as processed when the next poll begins, and automatic commits cover only processed
+/// records. A crash therefore skips nothing, but the records after the last commit are delivered again. Calling
+/// [#close] on the polling thread also marks the last poll's records as processed. Calling it on another thread, such
+/// as a shutdown hook, does not, so the partition's next owner receives them again.
 ///
-/// The membership lasts as long as the stream to a broker, whether or not anybody polls; but a partition that goes
-/// to another member has to be let go by a poll within the rebalance timeout. If the broker goes, the consumer
-/// joins again through another one.
+/// The membership lasts as long as the stream to the broker, even without polls. However, a poll must release a revoked
+/// partition within the rebalance timeout. If the broker fails, the consumer rejoins through another one.
 public interface GroupConsumer extends Consumer {
-    /// As [Consumer#poll]; calls the [RebalanceListener].
+    /// Works like [Consumer#poll], and also calls the [RebalanceListener].
     ///
-    /// @throws MemberFencedException if another process has the same instance id, from now on each time
+    /// @throws MemberFencedException if another process has the same instance id; every later poll throws it too
     @Override
     List<ConsumerRecord> poll(Duration timeout);
 
-    /// Commits everything that polls have returned, of all assigned partitions.
+    /// Commits the offsets of all records that polls have returned from the assigned partitions.
     ///
-    /// @throws WeirlogException `PARTITION_NOT_OWNED` and the like if partitions were lost: their new owners read
-    ///     from the commit before
+    /// @throws WeirlogException with a reason such as `PARTITION_NOT_OWNED` if partitions were lost; their new owners
+    ///     start at the previous commit
     /// @throws MemberFencedException once a poll has thrown it
     void commit();
 
     /// Commits these offsets, which should be of records that polls have returned.
     ///
-    /// @throws WeirlogException as [#commit()]; nothing is committed then, or it is not known what was
+    /// @throws WeirlogException as for [#commit()]; either nothing was committed or the outcome is unknown
     void commit(Map<PartitionRef, GroupPosition> offsets);
 
-    /// As [#commit()], without waiting. What depends on its future runs on a thread for all asynchronous commits of
-    /// this consumer, in their order: it may call the client, but must not wait for another of these futures.
+    /// Works like [#commit()], but does not wait. The futures of this consumer's asynchronous commits complete in order
+    /// on one thread. Their callbacks may call the client, but must not wait for another of these futures.
     CompletableFuture<Void> commitAsync();
 
     /// As [#commit(Map)], without waiting.
     CompletableFuture<Void> commitAsync(Map<PartitionRef, GroupPosition> offsets);
 
-    /// What the group calls this member; empty while it is none.
+    /// Returns the member id that the group assigned, or empty while the consumer is not a member.
     Optional<String> memberId();
 
-    /// Tells the [RebalanceListener] that all partitions go, commits what is dealt with, if commits are automatic,
-    /// and leaves the group. A static member's partitions wait for it for its session timeout. A poll under way in
-    /// another thread ends with [IllegalStateException].
+    /// Notifies the [RebalanceListener] that all partitions are revoked, commits the processed records if commits are
+    /// automatic, and leaves the group. A static member's partitions stay reserved for its session timeout. A poll in
+    /// progress on another thread throws [IllegalStateException].
     @Override
     void close();
 }

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 
 /// One consumer group, as its coordinator sees it.
 ///
-/// @param reason why the group is not stable, and who is waited for; empty if it is
-/// @param partitions those with a committed offset, and those of the members without one
+/// @param reason why the group is not stable, and which members it waits for; empty if it is stable
+/// @param partitions the partitions that have a committed offset or are assigned to a member
 public record GroupDescription(
         String group,
         GroupState state,
@@ -21,10 +21,10 @@ public record GroupDescription(
         partitions = List.copyOf(partitions);
     }
 
-    /// @param instance the name of a static member over all its lives; empty for others
-    /// @param clientId what the member calls itself
-    /// @param assigned what it may own
-    /// @param revoking what it has been told to let go of, and still has
+    /// @param instance a static member's instance id, which survives restarts; empty for a dynamic member
+    /// @param clientId the client id that the member reported
+    /// @param assigned the partitions assigned to the member
+    /// @param revoking the partitions that the member must release and still holds
     public record Member(
             String member,
             Optional<String> instance,
@@ -38,11 +38,12 @@ public record GroupDescription(
         }
     }
 
-    /// @param committed where the group reads on; empty if nothing was committed
-    /// @param highWatermark the end of what can be read; empty if the partition's leader could not be asked
-    /// @param lagRecords how many records lie between the two; empty if the leader could not be asked
-    /// @param lagAge how long the first record that was not committed has been there; empty if that is not known
-    /// @param member who may own it, if anybody
+    /// @param committed the committed offset; empty if there is none
+    /// @param highWatermark the end of the readable records; empty if the partition's leader was unreachable
+    /// @param lagRecords the records between the committed offset and the high watermark; empty if the leader was
+    ///     unreachable
+    /// @param lagAge the age of the first uncommitted record; empty if unknown
+    /// @param member the member to which the partition is assigned, if any
     public record Partition(
             PartitionRef partition,
             OptionalLong committed,

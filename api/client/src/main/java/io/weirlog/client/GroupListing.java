@@ -1,4 +1,4 @@
 package io.weirlog.client;
 
-/// @param members how many there are
+/// @param members the number of members
 public record GroupListing(String group, GroupState state, int members, LeaderDescription coordinator) {}

@@ -54,44 +54,46 @@ public final class GroupOptions {
         return groupId;
     }
 
-    /// Whole topics by name; one that does not exist yet counts once it does.
+    /// Returns the subscribed topics. A topic that does not exist yet is read once it is created.
     public Set<String> topics() {
         return topics;
     }
 
-    /// Topics whose whole name matches this regular expression (RE2 syntax), besides [#topics]; empty for none.
+    /// Returns the regular expression (RE2 syntax) that selects topics in addition to [#topics], or an empty string. It
+    /// must match the whole name.
     public String topicPattern() {
         return topicPattern;
     }
 
-    /// Where reading begins in partitions of which the group has committed nothing, and goes on where the committed
-    /// offset is not in the log any more; default earliest. Empty: the poll fails, and a seek helps.
+    /// Returns the start position for partitions whose committed offset is missing or no longer in the log. The default
+    /// is earliest. If it is empty, polling such a partition fails and the caller must seek.
     public Optional<StartAt> start() {
         return start;
     }
 
-    /// Under which the member keeps its partitions while its process restarts; default none.
+    /// Returns the instance id for static membership, with which a member keeps its partitions across a restart. The
+    /// default is none.
     public String instanceId() {
         return instanceId;
     }
 
-    /// How this member would have the group's partitions divided: the group does what most members ask for. Default
+    /// Returns this member's preferred assignor. The group uses the one that most members prefer. The default is
     /// [Assignor#STICKY].
     public Assignor assignor() {
         return assignor;
     }
 
-    /// Default [Isolation#READ_UNCOMMITTED].
+    /// Returns the isolation level. The default is [Isolation#READ_UNCOMMITTED].
     public Isolation isolation() {
         return isolation;
     }
 
-    /// Where the consumer is; default nowhere.
+    /// Returns the consumer's rack. The default is none.
     public String rack() {
         return rack;
     }
 
-    /// How often polls commit by themselves; default 5 s. Empty: never.
+    /// Returns the interval of automatic commits, which polls perform, or empty for manual commits. The default is 5 s.
     public Optional<Duration> autoCommitInterval() {
         return autoCommitInterval;
     }
@@ -101,7 +103,7 @@ public final class GroupOptions {
         return sessionTimeout;
     }
 
-    /// How long a member may take to let go of partitions; default 60 s.
+    /// Returns how long a member may take to release revoked partitions. The default is 60 s.
     public Duration rebalanceTimeout() {
         return rebalanceTimeout;
     }
@@ -116,12 +118,13 @@ public final class GroupOptions {
         return bufferRecords;
     }
 
-    /// About how many bytes the broker may send ahead of the polls: one message may go beyond. Default 16 MiB.
+    /// Returns how many bytes the broker may send ahead of the polls. One message may exceed this limit. The default is
+    /// 16 MiB.
     public int bufferBytes() {
         return bufferBytes;
     }
 
-    /// Told when partitions come and go; default nobody.
+    /// Returns the listener for assignment changes. The default listener does nothing.
     public RebalanceListener listener() {
         return listener;
     }
@@ -170,7 +173,7 @@ public final class GroupOptions {
             return this;
         }
 
-        /// Lets polls fail where nothing was committed, or what was committed is not in the log any more.
+        /// Makes polls fail if a partition's committed offset is missing or no longer in the log.
         public Builder startNowhere() {
             this.start = Optional.empty();
             return this;
@@ -201,7 +204,7 @@ public final class GroupOptions {
             return this;
         }
 
-        /// Lets polls commit nothing by themselves.
+        /// Disables automatic commits.
         public Builder manualCommits() {
             this.autoCommitInterval = Optional.empty();
             return this;

@@ -1,20 +1,20 @@
 package io.weirlog.client;
 
-/// Where a group goes on in a partition.
+/// The position at which a group resumes reading a partition.
 ///
-/// @param nextOffset one past the last record dealt with
+/// @param nextOffset one past the offset of the last processed record
 /// @param note kept with the offset, at most 4,096 bytes; empty for none
 public record GroupPosition(long nextOffset, String note) {
     public GroupPosition {
         Checks.atLeast("nextOffset", nextOffset, 0);
     }
 
-    /// Without a note.
+    /// Returns a position without a note.
     public static GroupPosition of(long nextOffset) {
         return new GroupPosition(nextOffset, "");
     }
 
-    /// Behind this record.
+    /// Returns the position just after this record.
     public static GroupPosition after(ConsumerRecord record) {
         return of(record.offset() + 1);
     }

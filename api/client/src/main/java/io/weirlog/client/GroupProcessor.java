@@ -73,7 +73,7 @@ public final class GroupProcessor implements AutoCloseable {
         }
     }
 
-    /// What failed is not committed, unlike what was dealt with before.
+    /// Rewinds to the failed records, so that only the records processed before them are committed.
     private void giveBack(List<ConsumerRecord> records) {
         try {
             consumer.giveBack(records);
@@ -83,13 +83,14 @@ public final class GroupProcessor implements AutoCloseable {
         }
     }
 
-    /// Completes when it has ended: exceptionally if the handler threw, or if the group cannot be read any more.
+    /// Returns a future that completes when the processor ends. It fails if the handler threw or the group can no
+    /// longer be read.
     public CompletableFuture<Void> ended() {
         return ended.copy();
     }
 
-    /// Waits for the handler to return, commits, and leaves the group. Safe to call from the handler, which then is
-    /// not waited for.
+    /// Waits for the handler to return, commits, and leaves the group. A call from the handler is safe and does not
+    /// wait.
     @Override
     public void close() {
         closing = true;
@@ -99,7 +100,7 @@ public final class GroupProcessor implements AutoCloseable {
         try {
             ended.get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            // Told by ended().
+            // ended() reports the failure.
             LOG.debug("ended before it was closed", e);
         } catch (TimeoutException e) {
             LOG.warn("the handler has not returned for {} s", CLOSE_TIMEOUT.toSeconds());

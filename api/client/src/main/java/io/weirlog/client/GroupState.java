@@ -1,12 +1,12 @@
 package io.weirlog.client;
 
-/// What a consumer group is about.
+/// The state of a consumer group.
 public enum GroupState {
     /// No members, but committed offsets.
     EMPTY,
-    /// Every member owns just what it should.
+    /// Every member owns exactly its assigned partitions.
     STABLE,
-    /// Partitions are on their way from one member to another.
+    /// Partitions are moving between members.
     RECONCILING,
     /// A state that this client does not know.
     UNKNOWN

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Looks at consumer groups and sets where they read on. Every call blocks for at most the client's request timeout and
+/// Inspects consumer groups and sets their offsets. Every call blocks for at most the client's request timeout and
 /// throws a [WeirlogException] if it fails. Thread-safe.
 public final class Groups {
     private static final int COMMITS_PER_REQUEST = 1_000;
@@ -52,10 +52,10 @@ public final class Groups {
         return new Groups(calls, true);
     }
 
-    /// All groups of the cluster, as far as their coordinators can be asked.
+    /// Lists all groups whose coordinators are reachable.
     public GroupList list() {
         var groups = new ArrayList<GroupListing>();
-        // A coordinator may be silent for some pages only, and its groups are missing all the same.
+        // Collect errors from every page: a coordinator that fails for only one page still leaves the list incomplete.
         var missing = new LinkedHashMap<String, WeirlogException>();
         var pageToken = "";
         do {
@@ -75,7 +75,7 @@ public final class Groups {
         return description(calls.call(GroupsServiceGrpc.getDescribeGroupMethod(), request, timeout));
     }
 
-    /// Where the group reads on, of all partitions of which it has committed something.
+    /// Returns the group's committed offsets by partition.
     ///
     /// @throws WeirlogException `UNKNOWN_GROUP`
     public Map<PartitionRef, GroupPosition> committed(String group) {
@@ -93,9 +93,10 @@ public final class Groups {
         return offsets;
     }
 
-    /// Commits for a group without members, which is made if it is not there. Each partition is answered for by itself.
+    /// Commits offsets for a group without members, and creates the group if needed. Each partition succeeds or fails
+    /// independently.
     ///
-    /// @return why some were refused, such as `OFFSET_OUT_OF_RANGE` for an offset beyond the partition's end
+    /// @return the errors of the rejected partitions, such as `OFFSET_OUT_OF_RANGE` for an offset beyond the end
     /// @throws WeirlogException if the group has members, or cannot be reached
     public Map<PartitionRef, WeirlogException> commit(String group, Map<PartitionRef, GroupPosition> positions) {
         var refused = new TreeMap<PartitionRef, WeirlogException>();
@@ -138,15 +139,15 @@ public final class Groups {
                         : Optional.empty());
     }
 
-    /// Sets where a group without members reads on; each partition is answered for by itself, by topic and partition.
-    /// A group that is not there is made.
+    /// Resets the offsets of a group without members, and creates the group if needed. Returns one outcome for each
+    /// partition, ordered by topic and partition.
     ///
     /// @throws WeirlogException `GROUP_NOT_EMPTY`, `UNKNOWN_TOPIC`
     public List<SeekOutcome> seek(String group, Collection<GroupSeek> seeks) {
         return seek(group, seeks, false);
     }
 
-    /// What [#seek] would do. Changes nothing.
+    /// Returns what [#seek] would do, and changes nothing.
     public List<SeekOutcome> planSeek(String group, Collection<GroupSeek> seeks) {
         return seek(group, seeks, true);
     }
@@ -199,7 +200,7 @@ public final class Groups {
                 FromProto.leader(group.getCoordinator()),
                 group.getMembersList().stream().map(Groups::member).toList(),
                 group.getOffsetsList().stream()
-                        // Of a topic that was deleted meanwhile nothing is left to read.
+                        // Skip the offsets of deleted topics.
                         .filter(offset -> !offset.getTopic().isEmpty())
                         .map(Groups::partition)
                         .toList());

@@ -4,5 +4,5 @@ package io.weirlog.client;
 ///
 /// @param kind such as `LEADERLESS_PARTITIONS`
 /// @param count how many brokers or partitions have it
-/// @param message for people
+/// @param message a human-readable description
 public record HealthProblem(String kind, int count, String message) {}

@@ -2,7 +2,7 @@ package io.weirlog.client;
 
 import java.util.List;
 
-/// Who a client is to a broker.
+/// The identity under which a broker authenticated a client.
 ///
 /// @param user `ANONYMOUS` without a login
 /// @param roles those granted to the user, and those of its token's claim that exist

@@ -2,9 +2,9 @@ package io.weirlog.client;
 
 /// What a reader sees of transactions.
 public enum Isolation {
-    /// Everything that is replicated.
+    /// Reads all replicated records, including those of open and aborted transactions.
     READ_UNCOMMITTED(io.weirlog.v1.Isolation.ISOLATION_READ_UNCOMMITTED),
-    /// Only what no open transaction may still take back, less what was aborted.
+    /// Reads only up to the first open transaction (the last stable offset), and skips aborted records.
     READ_COMMITTED(io.weirlog.v1.Isolation.ISOLATION_READ_COMMITTED);
 
     private final io.weirlog.v1.Isolation proto;

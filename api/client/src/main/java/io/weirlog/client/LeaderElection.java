@@ -1,10 +1,10 @@
 package io.weirlog.client;
 
-/// Who is to be elected.
+/// The kind of leader election.
 public enum LeaderElection {
-    /// The preferred leader, where it is in sync.
+    /// Elects the preferred leader if it is in sync.
     PREFERRED,
-    /// Where nobody leads because no complete replica is there: the most complete one in service. Acknowledged
-    /// records may be lost.
+    /// Elects the most complete replica in service if the partition is leaderless because no complete replica is
+    /// available. Acknowledged records may be lost.
     UNCLEAN
 }

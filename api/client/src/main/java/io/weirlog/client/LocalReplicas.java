@@ -4,9 +4,10 @@ import io.weirlog.common.BrokerId;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// What one broker keeps of some partitions.
+/// One broker's replicas of the requested partitions.
 ///
-/// @param reassignmentBytesPerSecond what it sends at most to replicas that are being added; empty: as much as it can
+/// @param reassignmentBytesPerSecond the broker's rate limit for sending to replicas that are being added; empty if
+///     unlimited
 public record LocalReplicas(
         BrokerId broker, Map<PartitionRef, LocalReplica> replicas, OptionalLong reassignmentBytesPerSecond) {
     public LocalReplicas {

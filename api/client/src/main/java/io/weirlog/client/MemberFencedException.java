@@ -2,8 +2,8 @@ package io.weirlog.client;
 
 import io.weirlog.v1.Problem;
 
-/// Another process has joined the group under the same instance id, and has this one's partitions now. The consumer
-/// reads nothing any more: close it, and see to it that each process has an instance id of its own.
+/// Thrown when another process has joined the group with the same instance id and taken over the partitions. This
+/// consumer can no longer read. Close it, and give each process a unique instance id.
 public final class MemberFencedException extends WeirlogException {
     private static final long serialVersionUID = 1;
 

@@ -1,10 +1,10 @@
 package io.weirlog.client;
 
-/// A token just made.
+/// A newly created token.
 ///
-/// @param text what a program shows: nobody can find it out later
+/// @param text the secret that a client presents; it cannot be retrieved later
 public record NewToken(String text, TokenListing listing) {
-    /// Without the text, which belongs into no log.
+    /// Omits the secret, which must not appear in logs.
     @Override
     public String toString() {
         return "NewToken[" + listing + "]";

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 ///
 /// @param partitions empty: the cluster's default, 1
 /// @param replicationFactor empty: the cluster's default, 3 or as many as there are brokers
-/// @param configs keys as in Kafka where the thing is Kafka's, such as `retention.ms`
+/// @param configs the topic configs; those that Kafka also has use Kafka's keys, such as `retention.ms`
 public record NewTopic(
         String name, OptionalInt partitions, OptionalInt replicationFactor, Map<String, String> configs) {
     public NewTopic {

@@ -3,7 +3,7 @@ package io.weirlog.client;
 import io.weirlog.common.BrokerId;
 import java.util.Optional;
 
-/// What a node of the cluster runs.
+/// The roles and version of a node.
 ///
 /// @param broker whether it keeps partitions
 /// @param controller whether it keeps the metadata

@@ -17,7 +17,7 @@ public final class OffsetOutOfRangeException extends WeirlogException {
         this.highWatermark = highWatermark;
     }
 
-    /// A problem with this reason; without readable bounds it is no more than any other problem.
+    /// Converts an out-of-range problem. Returns a plain exception if its offsets are missing or malformed.
     static WeirlogException of(Problem problem) {
         var metadata = problem.getMetadataMap();
         try {

@@ -3,11 +3,11 @@ package io.weirlog.client;
 import io.weirlog.common.BrokerId;
 import java.util.List;
 
-/// A partition on its way to other brokers.
+/// A partition reassignment in progress.
 ///
-/// @param replicas now, those to be added included
-/// @param adding that get a copy of it
-/// @param removing that go once all others are in sync
+/// @param replicas the current replicas, including those being added
+/// @param adding the brokers that receive a new replica
+/// @param removing the brokers whose replicas are removed once all others are in sync
 public record OngoingMove(
         PartitionRef partition, List<BrokerId> replicas, List<BrokerId> adding, List<BrokerId> removing) {
     public OngoingMove {

@@ -19,12 +19,12 @@ public final class PartitionDescription {
         return proto.getPartition();
     }
 
-    /// Empty while the partition has none.
+    /// Returns the leader, or empty while the partition has none.
     public Optional<LeaderDescription> leader() {
         return proto.hasLeader() ? Optional.of(FromProto.leader(proto.getLeader())) : Optional.empty();
     }
 
-    /// The preferred leader first.
+    /// Returns the replicas, with the preferred leader first.
     public List<BrokerId> replicas() {
         return proto.getReplicasList().stream().map(BrokerId::new).toList();
     }
@@ -38,17 +38,17 @@ public final class PartitionDescription {
         return proto.getAddingReplicasList().stream().map(BrokerId::new).toList();
     }
 
-    /// Replicas that a reassignment lets go once the others are in sync.
+    /// Returns the replicas that a reassignment removes once the others are in sync.
     public List<BrokerId> removingReplicas() {
         return proto.getRemovingReplicasList().stream().map(BrokerId::new).toList();
     }
 
-    /// Counts the leaders so far.
+    /// Returns the leader epoch, which increases with each leader change.
     public int leaderEpoch() {
         return proto.getLeaderEpoch();
     }
 
-    /// Counts the changes of the partition's state so far.
+    /// Returns the partition epoch, which increases with each change of the partition's state.
     public long partitionEpoch() {
         return proto.getPartitionEpoch();
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Copies record batches into a partition at the offsets that they had in another log. The topic must have
 /// `importing=true`, so that nobody else writes to it.
 ///
-/// Several batches are under way at a time. When a connection breaks or the leader changes, those without an answer are
-/// sent again: brokers recognise batches that they have. For one thread.
+/// Several batches are in flight at once. After a lost connection or a leader change, unacknowledged batches are
+/// resent, and brokers detect the duplicates. Not thread-safe.
 public final class PartitionImport implements AutoCloseable {
     private static final int UNDER_WAY_MAX = 64;
     private static final long UNDER_WAY_BYTES_MAX = 8 * 1024 * 1024;
@@ -38,7 +38,7 @@ public final class PartitionImport implements AutoCloseable {
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /// What a request message may take besides its batch.
+    /// The space reserved in a request for fields other than the batch.
     private static final int REQUEST_OVERHEAD_BYTES = 1024;
 
     private final PartitionRef partition;
@@ -48,7 +48,7 @@ public final class PartitionImport implements AutoCloseable {
     private final DataPlane dataPlane = new DataPlane(BufferSource.HEAP);
     private final ArrayDeque<Travelling> underWay = new ArrayDeque<>();
     private long underWayBytes;
-    /// Of the topic that was there at first: another one may have its name by now.
+    /// The topic id from the first lookup, which guards against a topic recreated under the same name.
     private ByteString topicId = ByteString.EMPTY;
 
     private long position;
@@ -58,7 +58,7 @@ public final class PartitionImport implements AutoCloseable {
     private int batchBytesMax;
     /// How many streams have failed since a batch was last acknowledged.
     private int attempts;
-    /// When that was, or when the first of the batches under way was sent.
+    /// The time of the last acknowledgement, or of the first send after an idle period.
     private long progressNanos = System.nanoTime();
 
     /// A batch that is not known to be in the log.
@@ -87,11 +87,12 @@ public final class PartitionImport implements AutoCloseable {
         return position;
     }
 
-    /// Sends a batch, and waits while too much is under way. It is in the log for sure after the next [#flush].
+    /// Sends a batch, blocking while too much data is in flight. Only the next [#flush] guarantees that it is stored.
     ///
-    /// @param batch exactly one, at its offsets, which may have gaps; its bytes must stay until it is in the log
+    /// @param batch exactly one batch with its original offsets, which may have gaps; do not modify it until it is
+    ///     stored
     /// @throws IllegalArgumentException if it does not begin at [#position]
-    /// @throws WeirlogException if a broker refuses a batch for good, or acknowledges none for two minutes
+    /// @throws WeirlogException if a broker rejects a batch permanently, or acknowledges none for two minutes
     public void append(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         if (header.baseOffset() != position) {
@@ -125,7 +126,7 @@ public final class PartitionImport implements AutoCloseable {
         }
     }
 
-    /// Ends the stream. What has not been acknowledged may be in the log or not.
+    /// Closes the stream. Unacknowledged batches may or may not be in the log.
     @Override
     public void close() {
         leave("the import is over");
@@ -161,7 +162,7 @@ public final class PartitionImport implements AutoCloseable {
             } else if (event.get() instanceof ImportStream.Answered answered) {
                 answered(answered.result());
             } else if (event.get() instanceof ImportStream.Draining) {
-                // Behind the same address there may be others, but not at the end of this connection.
+                // Drop the connection: a new one to the same address may reach another broker.
                 calls.connections().unreachable(current.address(), current.channel());
                 again(Problems.problem(
                         Status.Code.UNAVAILABLE,
@@ -239,8 +240,8 @@ public final class PartitionImport implements AutoCloseable {
                 Payload.of(batch.bytes.duplicate()));
     }
 
-    /// Takes batches from the front that are in the log. A refusal counts only at the front: the refusal of one batch
-    /// causes that of all later ones.
+    /// Removes acknowledged batches from the head of the queue. Only a failure at the head is handled, because one
+    /// rejected batch causes all later ones to be rejected.
     private void answered(AppendResult result) throws InterruptedException {
         for (var batch : underWay) {
             if (batch.number == result.getCorrelationId()) {
@@ -262,7 +263,7 @@ public final class PartitionImport implements AutoCloseable {
 
     private void refused(AppendResult answer, long offset) throws InterruptedException {
         var problem = answer.getFailure().getProblem();
-        // What may be in the log can go again: if it is there, the broker says so.
+        // An unknown outcome is safe to retry, because the broker detects duplicates.
         if (answer.getFailure().getOutcome() != AppendOutcome.APPEND_OUTCOME_UNKNOWN
                 && !isMissingPredecessor(problem)
                 && !RetryPolicy.DEFAULT.mayPass(problem)) {
@@ -273,7 +274,7 @@ public final class PartitionImport implements AutoCloseable {
         again(problem);
     }
 
-    /// Whether a batch was refused because an earlier one is missing. If its place were taken, the log would end later.
+    /// Returns whether a batch was rejected because an earlier one is missing, so that the log ends before its offset.
     private static boolean isMissingPredecessor(Problem problem) {
         var expected = problem.getMetadataOrDefault("expected", "");
         var logEnd = problem.getMetadataOrDefault("log_end_offset", "");
@@ -283,7 +284,7 @@ public final class PartitionImport implements AutoCloseable {
                 && Long.parseLong(logEnd) < Long.parseLong(expected);
     }
 
-    /// Ends the stream. After a pause, the next one sends all batches under way again.
+    /// Closes the stream and backs off. The next stream resends all unacknowledged batches.
     private void again(Problem problem) throws InterruptedException {
         leave("retrying");
         attempts++;

@@ -9,16 +9,16 @@ import java.util.OptionalInt;
 /// Partitioner byTenant = (record, partitions) -> OptionalInt.of(tenantOf(record) % partitions);
 /// ```
 ///
-/// Asked once for each record, by the threads that send: it must be thread-safe, quick, and must not block.
+/// The sending threads call it once for each record, so it must be thread-safe and quick, and must not block.
 @FunctionalInterface
 public interface Partitioner {
-    /// The partition for a record of a topic with so many: from 0 up to, but without, `partitions`. Empty if any will
-    /// do: then records fill a batch in one partition before they go on to the next, so that few large batches are
-    /// sent instead of many small ones. Anything else, and whatever is thrown, fails the record and nothing else.
+    /// Returns the record's partition, from 0 inclusive to `partitions` exclusive, or empty for any partition. In that
+    /// case the producer fills a batch for one partition before moving on, which gives fewer and larger batches. An
+    /// invalid result or an exception fails only this record.
     OptionalInt partition(ProducerRecord record, int partitions);
 
-    /// Equal keys go to the same partition, the one that Kafka's clients choose (32-bit MurmurHash2); records without
-    /// a key to any. The default.
+    /// Returns the default partitioner. It maps a key to the same partition as Kafka's clients do (32-bit MurmurHash2).
+    /// Records without a key go to any partition.
     static Partitioner keyHash() {
         return (record, partitions) -> {
             var key = record.key();
@@ -26,13 +26,13 @@ public interface Partitioner {
         };
     }
 
-    /// Any partition, whatever the key: the largest batches.
+    /// Returns a partitioner that ignores keys and fills one batch at a time, which gives the largest batches.
     static Partitioner sticky() {
         return (record, partitions) -> OptionalInt.empty();
     }
 
-    /// Each partition of a topic in turn, whatever the key, and whether or not it has a leader at the moment: the most
-    /// even division, in many small batches. Producers that share one take turns together.
+    /// Returns a partitioner that cycles through all partitions, even leaderless ones, and ignores keys. It gives the
+    /// most even distribution, but many small batches. Producers that share an instance share its rotation.
     static Partitioner roundRobin() {
         return new RoundRobin();
     }

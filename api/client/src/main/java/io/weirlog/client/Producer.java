@@ -8,22 +8,22 @@ import java.util.concurrent.CompletableFuture;
 /// The records that one thread sends to one partition are appended in that order. Memory is bounded: when the buffer is
 /// full, sending blocks up to [ProducerOptions#maxBlock] and then fails with `OVERLOADED`.
 ///
-/// A record that was not acknowledged is sent again, in order, until [ProducerOptions#deliveryTimeout]. Brokers tell
-/// apart what they have already: each record is in the log once. One that fails says whether it may be there all
-/// the same (`UNKNOWN`) or is not (`NOT_APPENDED`).
+/// Unacknowledged records are retried in order until [ProducerOptions#deliveryTimeout]. Brokers discard duplicates, so
+/// retries never write a record twice. A failed record has the outcome `UNKNOWN` if it may still be in the log, and
+/// `NOT_APPENDED` if it is not.
 ///
-/// Without [ProducerOptions#isIdempotent] only what surely was not appended is sent again. When the outcome cannot be
-/// known (the connection broke before the answer, or another leader was elected and the old one keeps silent) the
-/// record fails with the outcome `UNKNOWN` and is not sent again, since that might double it.
+/// Without [ProducerOptions#isIdempotent], a record is retried only if it was certainly not appended. If the connection
+/// breaks before the response, or a replaced leader does not respond, the record fails with the outcome `UNKNOWN`,
+/// because a retry could duplicate it.
 public interface Producer extends AutoCloseable {
-    /// Hands a record over; completes when it is acknowledged, or exceptionally with a [WeirlogException] that
-    /// tells the outcome. What depends on the future runs on the producer's thread: it must be quick and must not
-    /// block. To wait there for another record throws [IllegalStateException].
+    /// Sends a record asynchronously. The future completes on acknowledgement, or fails with a [WeirlogException] that
+    /// carries the outcome. Its callbacks run on the producer's thread, so they must be quick and must not block.
+    /// Waiting for another record in a callback throws [IllegalStateException].
     ///
     /// @throws IllegalStateException if the producer is closed
     CompletableFuture<Acknowledgement> send(ProducerRecord record);
 
-    /// The same without a future: nothing is allocated for the record but its acknowledgement.
+    /// Sends a record and reports the result to a callback. This allocates no future, only the acknowledgement.
     ///
     /// @throws IllegalStateException if the producer is closed
     void send(ProducerRecord record, SendCallback callback);
@@ -38,13 +38,12 @@ public interface Producer extends AutoCloseable {
         return send(ProducerRecord.of(topic, key, value));
     }
 
-    /// Sends what is buffered without lingering and waits until every record handed over before is done, well or not.
+    /// Sends the buffered records without lingering, and waits until all earlier sends have succeeded or failed.
     ///
-    /// @throws WeirlogException `TIMED_OUT` if some are not done in time; they go on being sent
+    /// @throws WeirlogException `TIMED_OUT` if some records are still pending; the producer keeps sending them
     void flush(Duration timeout);
 
-    /// Flushes for at most `timeout`; what is not done then fails. A call after the first only waits until that is
-    /// done.
+    /// Flushes for at most `timeout`, then fails the pending records. Further calls only wait for the first to finish.
     void close(Duration timeout);
 
     /// Closes with the delivery timeout.

@@ -3,8 +3,8 @@ package io.weirlog.client;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.Problem;
 
-/// Somebody else writes as this producer, in a newer epoch. The producer sends nothing any more: close it, and make a
-/// new one if that is a mistake.
+/// Thrown when another instance has taken over this producer's id with a newer epoch. The fenced producer can no longer
+/// send. Close it, and create a new one if the takeover was a mistake.
 public final class ProducerFencedException extends WeirlogException {
     private static final long serialVersionUID = 1;
 

@@ -1,33 +1,33 @@
 package io.weirlog.client;
 
-/// Sees every record of a producer on its way: for tracing, auditing, counting, or adding headers. Several are called
-/// in the order in which [ProducerOptions.Builder#interceptors] got them.
+/// Intercepts every record of a producer, for tracing, auditing, counting or adding headers. Interceptors are called in
+/// the order given to [ProducerOptions.Builder#interceptors].
 ///
-/// What one of them throws is logged and passed over, as Kafka's clients do it: something that watches must not keep
-/// records from being written. So what a record must not be written without is no matter for an interceptor.
+/// As in Kafka's clients, an interceptor's exceptions are logged and ignored, so that monitoring cannot prevent writes.
+/// Do not use an interceptor for a step that every record must pass.
 ///
-/// Interceptors belong to whoever made them; a producer that closes does not close them. They are called by many
-/// threads, must be quick and must not block.
+/// The application owns its interceptors, and closing a producer does not close them. Many threads call them. They must
+/// be quick and must not block.
 ///
-/// A producer with interceptors keeps each record until its outcome is told, besides its encoded form, which alone
-/// counts towards [ProducerOptions#bufferBytes].
+/// A producer with interceptors retains each original record until it reports the outcome. Only the encoded copy counts
+/// towards [ProducerOptions#bufferBytes].
 public interface ProducerInterceptor {
-    /// The record to send instead: by default the same. It may differ in everything, the topic too; its partition is
-    /// chosen afterwards. The next interceptor gets what this one returns, or if it throws, what this one got.
+    /// Returns the record to send, by default the given one. Any field may change, including the topic; the partition
+    /// is chosen afterwards. The next interceptor receives the result, or the unchanged input if this method throws.
     ///
     /// Runs within the producer's `send`.
     default ProducerRecord onSend(ProducerRecord record) {
         return record;
     }
 
-    /// The record was acknowledged. Runs on the producer's own thread, before whoever sent it is told.
+    /// Called when the record is acknowledged. Runs on the producer's thread, before the record's future or callback.
     ///
-    /// @param record as it was sent: what the last [#onSend] returned
+    /// @param record the record as the last [#onSend] returned it
     default void onAcknowledged(ProducerRecord record, Acknowledgement acknowledgement) {}
 
-    /// The record failed; `failure` always tells its outcome. Runs on the producer's own thread, or within `send` if it
-    /// was not even buffered, before whoever sent it is told.
+    /// Called when the record fails, before its future or callback. `failure` always carries an outcome. Runs on the
+    /// producer's thread, or within `send` if the record was never buffered.
     ///
-    /// @param record as it was sent: what the last [#onSend] returned
+    /// @param record the record as the last [#onSend] returned it
     default void onFailed(ProducerRecord record, WeirlogException failure) {}
 }

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 
-/// How a [Producer] behaves; [#defaults] suits most.
+/// The options of a [Producer]. [#defaults] suits most applications.
 public final class ProducerOptions {
     private static final int BATCH_BYTES_MIN = 256;
-    /// As many batches as a broker remembers of each producer.
+    /// The number of batches that a broker remembers for each producer to detect duplicates.
     private static final int IDEMPOTENT_IN_FLIGHT_MAX = 5;
 
     private final Builder settings;
@@ -25,12 +25,12 @@ public final class ProducerOptions {
         return new Builder();
     }
 
-    /// When a write counts as done; default [Acks#ALL].
+    /// Returns the acknowledgement level. The default is [Acks#ALL].
     public Acks acks() {
         return settings.acks;
     }
 
-    /// How batches are packed; default none.
+    /// Returns the compression codec for batches. The default is none.
     public Compression compression() {
         return settings.compression;
     }
@@ -45,12 +45,12 @@ public final class ProducerOptions {
         return settings.batchBytes;
     }
 
-    /// The most bytes of records not yet done; default 32 MiB. The batches that hold them may take a quarter more.
+    /// Returns the limit on the bytes of pending records. The default is 32 MiB. Their batches may use 25% more memory.
     public long bufferBytes() {
         return settings.bufferBytes;
     }
 
-    /// How long a send may block for a full buffer or unknown partitions; default 30 s.
+    /// Returns how long a send may block while waiting for buffer space or topic metadata. The default is 30 s.
     public Duration maxBlock() {
         return settings.maxBlock;
     }
@@ -65,38 +65,37 @@ public final class ProducerOptions {
         return settings.requestTimeout;
     }
 
-    /// Whether brokers are told the number of each record, so that they take it once, however often it is sent;
-    /// default true. Then records are sent again until the delivery timeout even where the outcome is unknown.
+    /// Returns whether batches carry sequence numbers, with which brokers discard duplicates. The default is true. An
+    /// idempotent producer retries until the delivery timeout, even after an unknown outcome.
     public boolean isIdempotent() {
         return settings.idempotent;
     }
 
-    /// How many batches of one partition may be on their way at once; default 5, and no more if the producer is
-    /// idempotent; otherwise 1.
+    /// Returns how many batches of one partition may be in flight. With idempotence, the default and the maximum are 5.
+    /// Without it, the default is 1.
     ///
-    /// Order is kept with any number. Without idempotence a refused batch goes again only if no later one was
-    /// appended in between; if one was, its records fail with `NOT_APPENDED`. With 1 that cannot happen.
+    /// Every value preserves order. Without idempotence, a rejected batch is retried only if no later batch was
+    /// appended; otherwise its records fail with `NOT_APPENDED`. That cannot happen with a value of 1.
     public int maxInFlightPerPartition() {
         return settings.maxInFlightPerPartition.orElse(settings.idempotent ? IDEMPOTENT_IN_FLIGHT_MAX : 1);
     }
 
-    /// Which partitions get records that do not name one; default [Partitioner#keyHash].
+    /// Returns the partitioner for records without an explicit partition. The default is [Partitioner#keyHash].
     public Partitioner partitioner() {
         return settings.partitioner;
     }
 
-    /// Who sees the records on their way, in this order; default nobody.
+    /// Returns the interceptors in calling order. The default is none.
     public List<ProducerInterceptor> interceptors() {
         return settings.interceptors;
     }
 
-    /// Whose transactions all records belong to; empty text: they belong to none.
+    /// Returns the transactional id, or an empty string if the producer is not transactional.
     String transactionalId() {
         return settings.transactionalId;
     }
 
-    /// The same for records that belong to transactions of this id. None is sent for longer than a transaction may
-    /// last.
+    /// Returns a copy for this transactional id, with the delivery timeout capped at the transaction timeout.
     ProducerOptions inTransactions(String transactionalId, Duration timeout) {
         var own = settings.copy();
         own.transactionalId = transactionalId;
@@ -195,14 +194,14 @@ public final class ProducerOptions {
             return this;
         }
 
-        /// These, in this order, instead of any before.
+        /// Replaces the interceptors. They are called in the given order.
         public Builder interceptors(ProducerInterceptor... interceptors) {
             this.interceptors = List.of(interceptors);
             return this;
         }
 
-        /// @throws IllegalArgumentException if an idempotent producer is to have more batches in flight than brokers
-        ///     remember
+        /// @throws IllegalArgumentException if the producer is idempotent and allows more than 5 batches in flight per
+        ///     partition
         public ProducerOptions build() {
             if (idempotent && maxInFlightPerPartition.orElse(1) > IDEMPOTENT_IN_FLIGHT_MAX) {
                 throw new IllegalArgumentException("maxInFlightPerPartition must be at most " + IDEMPOTENT_IN_FLIGHT_MAX

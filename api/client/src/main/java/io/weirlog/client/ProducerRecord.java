@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// A record to write. Immutable, but keeps the arrays that it is given: they must not change until the send is done.
+/// A record to write. It is immutable but does not copy its arrays, so do not modify them until the send completes.
 public final class ProducerRecord {
     private static final int ANY_PARTITION = Integer.MIN_VALUE;
     private static final long TIME_OF_SEND = Long.MIN_VALUE;
@@ -48,23 +48,23 @@ public final class ProducerRecord {
         return new ProducerRecord(topic, ANY_PARTITION, key, value, List.of(), TIME_OF_SEND);
     }
 
-    /// The value as UTF-8.
+    /// Creates a record with a UTF-8 value and no key.
     public static ProducerRecord of(String topic, String value) {
         return of(topic, null, value.getBytes(UTF_8));
     }
 
-    /// Key and value as UTF-8.
+    /// Creates a record with a UTF-8 key and value.
     public static ProducerRecord of(String topic, String key, String value) {
         return of(topic, key.getBytes(UTF_8), value.getBytes(UTF_8));
     }
 
-    /// The same record for this partition, whatever its key.
+    /// Returns a copy that goes to this partition, regardless of its key.
     public ProducerRecord toPartition(int partition) {
         var checked = new PartitionRef(topic, partition);
         return new ProducerRecord(topic, checked.partition(), key, value, headers, timestampMillis);
     }
 
-    /// The same record with a time of its own, in milliseconds since 1970, instead of the time of its send.
+    /// Returns a copy with this timestamp, in milliseconds since 1970, instead of the send time.
     public ProducerRecord at(long timestampMillis) {
         if (timestampMillis < 0) {
             throw new IllegalArgumentException("a timestamp before 1970: " + timestampMillis + " ms");
@@ -72,19 +72,19 @@ public final class ProducerRecord {
         return new ProducerRecord(topic, partition, key, value, headers, timestampMillis);
     }
 
-    /// The same record with a time of its own instead of the time of its send.
+    /// Returns a copy with this timestamp instead of the send time.
     public ProducerRecord at(Instant timestamp) {
         return at(timestamp.toEpochMilli());
     }
 
-    /// The same record with one more header.
+    /// Returns a copy with this header added.
     public ProducerRecord withHeader(String key, byte @Nullable [] value) {
         var extended = new ArrayList<>(headers);
         extended.add(new RecordHeader(key, value));
         return withHeaders(extended);
     }
 
-    /// The same record with these headers instead of its own.
+    /// Returns a copy with its headers replaced by these.
     public ProducerRecord withHeaders(List<RecordHeader> headers) {
         return new ProducerRecord(topic, partition, key, value, List.copyOf(headers), timestampMillis);
     }
@@ -105,12 +105,12 @@ public final class ProducerRecord {
         return headers;
     }
 
-    /// Empty: the producer chooses.
+    /// Returns the explicit partition, or empty if the producer chooses one.
     public OptionalInt partition() {
         return partition == ANY_PARTITION ? OptionalInt.empty() : OptionalInt.of(partition);
     }
 
-    /// Empty: the time of the send.
+    /// Returns the explicit timestamp, or empty if the send time is used.
     public OptionalLong timestampMillis() {
         return timestampMillis == TIME_OF_SEND ? OptionalLong.empty() : OptionalLong.of(timestampMillis);
     }

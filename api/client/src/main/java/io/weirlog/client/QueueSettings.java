@@ -40,7 +40,7 @@ public final class QueueSettings {
             return this;
         }
 
-        /// A job is dead after so many failed deliveries; default 5.
+        /// Sets the number of failed deliveries after which a job is dead. The default is 5.
         public Builder maxAttempts(int attempts) {
             proto.setMaxAttempts(attempts);
             return this;
@@ -58,7 +58,8 @@ public final class QueueSettings {
             return this;
         }
 
-        /// While so many jobs are begun and unfinished, no new ones are handed out; default 100,000.
+        /// Sets the number of started, unfinished jobs at which the queue stops handing out new ones. The default is
+        /// 100,000.
         public Builder maxOpenJobs(int jobs) {
             proto.setMaxOpenJobs(jobs);
             return this;

@@ -92,7 +92,8 @@ public final class Queues {
                 () -> calls.call(QueueServiceGrpc.getAlterQueueMethod(), request, timeout));
     }
 
-    /// Creates a topic only when the broker misses it, so that users of existing topics need no right to create any.
+    /// Creates a topic only if the broker reports it missing, so that users of existing topics need no right to create
+    /// one.
     private void creatingTopics(List<String> topics, Runnable call) {
         var creatable = new HashSet<>(topics);
         while (true) {
@@ -119,7 +120,7 @@ public final class Queues {
         }
     }
 
-    /// Returns all queues of the cluster, as far as their coordinators can be asked.
+    /// Lists all queues whose coordinators are reachable.
     public QueueList list() {
         var queues = new ArrayList<QueueListing>();
         var missing = new LinkedHashMap<String, WeirlogException>();
@@ -282,7 +283,7 @@ public final class Queues {
         }
     }
 
-    /// Keeps a job for `lease` from now on.
+    /// Extends a job's lease to `lease` from now.
     ///
     /// @throws WeirlogException `STALE_RECEIPT` if the job is no longer leased to this program
     public void extend(Job job, Duration lease) {

@@ -2,7 +2,7 @@ package io.weirlog.client;
 
 import java.util.Map;
 
-/// How much somebody may use.
+/// The rate limits of a user or client id.
 public record Quota(QuotaSubject subject, Map<QuotaKey, Double> limits) {
     public Quota {
         limits = Map.copyOf(limits);

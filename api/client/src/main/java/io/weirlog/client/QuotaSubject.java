@@ -4,12 +4,12 @@ import java.util.Optional;
 
 /// Whose use is limited: a user, a client id, or a client id of a user.
 ///
-/// @param user empty: whoever it is
-/// @param clientId empty: whatever the client calls itself
+/// @param user empty for any user
+/// @param clientId empty for any client id
 public record QuotaSubject(Optional<Part> user, Optional<Part> clientId) {
-    /// One of a name, or each that has no quota of its own.
+    /// A named user or client id, or the default for those without their own quota.
     ///
-    /// @param name empty: each that has none of its own
+    /// @param name empty for the default
     public record Part(Optional<String> name) {
         public static final Part DEFAULT = new Part(Optional.empty());
 

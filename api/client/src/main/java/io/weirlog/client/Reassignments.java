@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 
-/// Moves partitions to other brokers. The cluster does it and remembers it: whoever has started a move may go away.
-/// Every call blocks for at most the client's request timeout and throws a [WeirlogException] if it fails. Thread-safe.
+/// Moves partitions to other brokers. The cluster stores and executes each move, so the client may disconnect after
+/// starting it. Every call blocks for at most the client's request timeout and throws a [WeirlogException] if it fails.
+/// Thread-safe.
 public final class Reassignments {
     private static final int PARTITIONS_PER_REQUEST = 1_000;
 
@@ -40,8 +41,8 @@ public final class Reassignments {
         this.timeout = calls.connections().config().requestTimeout();
     }
 
-    /// Where the topic's partitions would go if these brokers were to hold them and no others; those that stay are left
-    /// out. Changes nothing.
+    /// Returns the moves that would place the topic on these brokers only, omitting unchanged partitions. Changes
+    /// nothing.
     ///
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_BROKER`, `INVALID_REPLICAS`,
     ///     `INVALID_REPLICATION_FACTOR`, `REASSIGNMENT_IN_PROGRESS`
@@ -51,7 +52,7 @@ public final class Reassignments {
         return plan(PlanReassignmentRequest.newBuilder().setTopic(spread).build());
     }
 
-    /// Where all that a broker keeps would go. Changes nothing.
+    /// Returns the moves that would take all replicas off a broker. Changes nothing.
     ///
     /// @throws WeirlogException `UNKNOWN_BROKER`, `INVALID_REPLICATION_FACTOR`, `REASSIGNMENT_IN_PROGRESS`
     public List<ReplicaMove> planEvacuation(BrokerId broker) {
@@ -60,7 +61,7 @@ public final class Reassignments {
                 .build());
     }
 
-    /// The moves that would give each partition of the topic so many replicas. Changes nothing.
+    /// Returns the moves that would give the topic this replication factor. Changes nothing.
     ///
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `INVALID_REPLICATION_FACTOR`, `INVALID_REPLICAS`,
     ///     `REASSIGNMENT_IN_PROGRESS`
@@ -79,7 +80,7 @@ public final class Reassignments {
                 .toList();
     }
 
-    /// Starts moves. Each partition is decided by itself.
+    /// Starts moves. Each partition is accepted or rejected independently.
     ///
     /// @param targets the brokers that are to hold each partition, the preferred leader first
     /// @return what was refused: `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `UNKNOWN_BROKER`, `INVALID_REPLICAS`,
@@ -91,7 +92,7 @@ public final class Reassignments {
                         Optional.of(Optional.ofNullable(targets.get(partition)).orElseThrow()));
     }
 
-    /// Calls moves off: the partitions stay where they were.
+    /// Cancels moves. The partitions keep their original replicas.
     ///
     /// @return what was refused: `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `NO_REASSIGNMENT`, `WOULD_LOSE_RECORDS`
     public Map<PartitionRef, WeirlogException> cancel(Collection<PartitionRef> partitions) {
@@ -123,7 +124,7 @@ public final class Reassignments {
         return refused;
     }
 
-    /// The moves that are under way in the whole cluster.
+    /// Lists the moves in progress in the whole cluster.
     public List<OngoingMove> ongoing() {
         var answer = calls.call(
                 AdminServiceGrpc.getListReassignmentsMethod(), ListReassignmentsRequest.getDefaultInstance(), timeout);
@@ -136,7 +137,7 @@ public final class Reassignments {
                 .toList();
     }
 
-    /// What a broker keeps of these partitions.
+    /// Returns the state of one broker's replicas of these partitions.
     ///
     /// @throws WeirlogException if this broker does not answer
     public LocalReplicas replicas(BrokerDescription broker, Collection<PartitionRef> partitions) {

@@ -2,19 +2,19 @@ package io.weirlog.client;
 
 import java.util.Set;
 
-/// Told when a [GroupConsumer]'s partitions change, within its [GroupConsumer#poll] or [GroupConsumer#close];
-/// neither must be called from here, all else may be. What is thrown here is thrown by the poll.
+/// Receives the assignment changes of a [GroupConsumer]. Its methods run inside [GroupConsumer#poll] or
+/// [GroupConsumer#close], and may call any consumer method except those two. The poll rethrows their exceptions.
 public interface RebalanceListener {
-    /// These are read from now on, beginning at the group's offsets. To begin elsewhere, seek.
+    /// Called when partitions are assigned. Reading starts at the group's committed offsets unless this method seeks.
     default void onAssigned(GroupConsumer consumer, Set<PartitionRef> partitions) {}
 
-    /// These go as soon as this returns, because other members get them, the consumer's broker stops, or the
-    /// consumer is closed: the last chance to finish with their records and to commit. With automatic commits, what
-    /// polls have returned is committed after this. The group waits for the rebalance timeout and not longer, a
-    /// broker that stops for 3 s.
+    /// Called before partitions are released, because they move to other members, the consumer's broker stops, or the
+    /// consumer closes. This is the last chance to finish processing their records and to commit. With automatic
+    /// commits, the polled records are committed after this method returns. The group waits at most for the rebalance
+    /// timeout, and a stopping broker at most for 3 s.
     default void onRevoked(GroupConsumer consumer, Set<PartitionRef> partitions) {}
 
-    /// These are gone: the broker, or the group, has not been reached for too long. Nothing of them can be
-    /// committed; whoever owns them now reads again what was not. They may come back by [#onAssigned].
+    /// Called when partitions are lost because the broker or the group was unreachable for too long. Their offsets can
+    /// no longer be committed, so the new owner rereads the uncommitted records. They may return through [#onAssigned].
     default void onLost(GroupConsumer consumer, Set<PartitionRef> partitions) {}
 }

@@ -35,7 +35,7 @@ public final class Rebalances {
 
     /// Returns what a rebalance would do now. Changes nothing.
     ///
-    /// @param removed the brokers that are to keep nothing
+    /// @param removed the brokers to empty
     /// @throws WeirlogException `UNKNOWN_BROKER`; `INVALID_REPLICAS` if brokers, racks or disks do not suffice;
     ///     `REASSIGNMENT_IN_PROGRESS` if a rebalance is active
     public RebalancePlan plan(Collection<BrokerId> removed) {
@@ -63,7 +63,7 @@ public final class Rebalances {
 
     /// Starts a rebalance and returns its id. It fails as [#plan] does.
     ///
-    /// @param removed the brokers that are to keep nothing. They are cordoned, and stay so
+    /// @param removed the brokers to empty; they are cordoned and remain cordoned
     public long start(Collection<BrokerId> removed) {
         var request = StartRebalanceRequest.newBuilder().setRequestId(requestId());
         removed.forEach(broker -> request.addRemovedBrokerIds(broker.value()));

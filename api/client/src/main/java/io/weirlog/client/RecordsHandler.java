@@ -2,12 +2,12 @@ package io.weirlog.client;
 
 import java.util.List;
 
-/// Deals with the records of a group's partitions, for [WeirlogClient#process].
+/// Processes the records of a group's partitions, for [WeirlogClient#process].
 public interface RecordsHandler {
-    /// Called for one list after the other, on one thread. Once it returns, the records count as dealt with and may
-    /// be committed; if it throws, they do not, and the processor ends.
+    /// Processes one poll's records. All calls come from one thread. If it returns, the records may be committed. If it
+    /// throws, they are not committed and the processor ends.
     ///
     /// @param records not empty; those of one partition in offset order
-    /// @param consumer to commit, seek or pause with; its `poll` is not for the handler
+    /// @param consumer the consumer, for commits, seeks and pauses; the handler must not call `poll`
     void handle(List<ConsumerRecord> records, GroupConsumer consumer) throws Exception;
 }

@@ -2,12 +2,13 @@ package io.weirlog.client;
 
 import java.util.List;
 
-/// Makes records of others, for [TransactionalProducer#transform].
+/// Turns input records into output records, for [TransactionalProducer#transform].
 ///
-/// @param <E> what it may throw besides unchecked exceptions
+/// @param <E> the checked exception that the transformer may throw
 @FunctionalInterface
 public interface RecordsTransformer<E extends Exception> {
-    /// Once it returns, what it has sent is written and the records count as dealt with; if it throws, neither.
+    /// Sends the output for these records. If it returns, the output and the input offsets are committed together. If
+    /// it throws, neither is committed.
     ///
     /// @param records not empty; those of one partition in offset order
     void transform(List<ConsumerRecord> records, Transaction transaction) throws E;

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Guides the recovery from metadata that went back. Every call blocks, and may be repeated. Thread-safe.
+/// Guides the recovery from a rollback of the metadata. Every call blocks, and may be repeated. Thread-safe.
 public final class Recoveries {
     private final UnaryCalls calls;
     private final Duration timeout;

@@ -3,10 +3,10 @@ package io.weirlog.client;
 import io.weirlog.common.BrokerId;
 import java.util.List;
 
-/// Where a partition is, and where it could be.
+/// A partition's current and target replicas.
 ///
 /// @param current the replicas now, the preferred leader first
-/// @param target the replicas then, the preferred leader first
+/// @param target the replicas after the move, the preferred leader first
 public record ReplicaMove(PartitionRef partition, List<BrokerId> current, List<BrokerId> target) {
     public ReplicaMove {
         current = List.copyOf(current);

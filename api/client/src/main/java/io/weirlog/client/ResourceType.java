@@ -1,12 +1,12 @@
 package io.weirlog.client;
 
-/// What an [AccessRule] can be about.
+/// The type of resource to which an [AccessRule] applies.
 public enum ResourceType {
     TOPIC,
     GROUP,
-    /// There is one, named `cluster`.
+    /// The cluster itself, whose resource name is `cluster`.
     CLUSTER,
     TRANSACTIONAL_ID,
-    /// One that this client is too old for.
+    /// A type that this client version does not know.
     UNKNOWN
 }

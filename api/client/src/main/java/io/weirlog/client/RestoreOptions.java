@@ -7,7 +7,7 @@ import java.util.Optional;
 ///
 /// @param backup a backup's name or its cluster's id; absent for a topic of this cluster
 /// @param topic a name, or the id of a deleted topic; absent for the whole cluster
-/// @param newName of the topic, which then gets no offsets
+/// @param newName a new name for the topic; no offsets are restored for a renamed topic
 /// @param offsets whether the positions of groups and queues are restored
 public record RestoreOptions(
         Optional<String> backup, Optional<String> topic, Optional<String> newName, boolean offsets) {

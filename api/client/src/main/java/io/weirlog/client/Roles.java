@@ -79,7 +79,7 @@ public final class Roles {
                 .getMetadataIndex());
     }
 
-    /// In the order of their names.
+    /// Lists the roles, ordered by name.
     public List<RoleListing> list() {
         var roles = new ArrayList<RoleListing>();
         var request = ListRolesRequest.newBuilder();

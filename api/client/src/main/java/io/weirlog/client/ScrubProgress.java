@@ -3,7 +3,7 @@ package io.weirlog.client;
 import io.weirlog.common.BrokerId;
 import java.util.List;
 
-/// How far a [TopicScrub] is, and what it has found.
+/// The progress and findings of a [TopicScrub].
 ///
 /// @param done whether all brokers that answered have finished
 /// @param silentBrokers have replicas, but are out of service, did not answer, or run a version that cannot scrub

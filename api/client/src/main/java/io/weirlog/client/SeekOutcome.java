@@ -3,8 +3,8 @@ package io.weirlog.client;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// @param before what was committed before, if anything
-/// @param after what is committed now, or would be
-/// @param refused why nothing was changed here
+/// @param before the previously committed offset, if any
+/// @param after the new committed offset, or the planned one in a dry run
+/// @param refused the error, if this partition's offset could not be reset
 public record SeekOutcome(
         PartitionRef partition, OptionalLong before, OptionalLong after, Optional<WeirlogException> refused) {}

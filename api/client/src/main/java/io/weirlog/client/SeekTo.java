@@ -2,9 +2,9 @@ package io.weirlog.client;
 
 import java.time.Duration;
 
-/// Where a group is to read on.
+/// The target of a reset of a group's offset.
 public sealed interface SeekTo {
-    /// At a place that can be named without the group.
+    /// Seeks to a position that does not depend on the committed offset.
     record Position(StartAt position) implements SeekTo {}
 
     /// At the first record of this age or younger.
@@ -14,7 +14,7 @@ public sealed interface SeekTo {
         }
     }
 
-    /// So many records further than what is committed, or back if negative; it stays within the log.
+    /// Shifts the committed offset by `records`, backwards if negative. The result is clamped to the log's range.
     record Shift(long records) implements SeekTo {}
 
     static SeekTo position(StartAt position) {

@@ -1,9 +1,11 @@
 package io.weirlog.client;
 
-/// Told once what became of a record. Runs on the producer's own thread: it must be quick and must not block.
+/// Receives the result of a send exactly once. It runs on the producer's thread, so it must be quick and must not
+/// block.
 public interface SendCallback {
     void onAcknowledged(Acknowledgement acknowledgement);
 
-    /// `failure` always tells its outcome: whether the record may be in the log.
+    /// Called when the record fails. `failure` always carries an outcome, which says whether the record may be in the
+    /// log.
     void onFailed(WeirlogException failure);
 }

@@ -14,8 +14,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/// Shows and changes the keys of nodes at run time, for the cluster or for [one node][#ofNode]. Changes need feature
-/// level 3, and apply all together or not at all. Every call blocks. Thread-safe.
+/// Reads and changes node settings at run time, for the cluster or for [one node][#ofNode]. Changes need feature level
+/// 3 and are atomic. Every call blocks. Thread-safe.
 public final class Settings {
     private final UnaryCalls calls;
     private final Optional<BrokerId> node;

@@ -5,9 +5,9 @@ import java.util.List;
 /// Whether a broker could be stopped now.
 ///
 /// @param safe no partition would become unavailable or have too few replicas in sync
-/// @param unavailable the first of the partitions that nobody could lead then
-/// @param underMinInSync the first of the partitions that could not acknowledge records to writers that wait for all
-/// @param leadershipsToMove what a drain still has to move
+/// @param unavailable the first few partitions that would have no leader
+/// @param underMinInSync the first few partitions that would have too few in-sync replicas for acks=all
+/// @param leadershipsToMove the number of leaderships that a drain must still move
 public record StopCheck(
         boolean safe,
         List<PartitionRef> unavailable,

@@ -3,13 +3,12 @@ package io.weirlog.client;
 import io.weirlog.v1.Problem;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to a broker is not, or cannot be, secured as both sides want it. The message names the cause: a
-/// certificate that has expired, is of a foreign authority, is for another host or is missing, or a side that does not
-/// speak TLS. Nothing was sent.
+/// Thrown when a TLS connection to a broker cannot be established. The message names the cause: a certificate is
+/// expired, untrusted, missing or for another host, or one side does not use TLS. No request was sent.
 public final class TlsException extends WeirlogException {
     private static final long serialVersionUID = 1;
 
-    /// In [#metadata]: which of these causes it is.
+    /// The key in [#metadata] that identifies the cause.
     static final String CAUSE_KEY = "tls_failure";
 
     TlsException(Problem problem, @Nullable Throwable cause) {

@@ -5,8 +5,8 @@ import io.weirlog.tls.TlsVersion;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// How a client speaks TLS. The files are PEM; they are looked at again for each new connection, so a certificate that
-/// is renewed needs no new client. Immutable: each method returns another one.
+/// A client's TLS options. The PEM files are checked for each new connection, so a renewed certificate needs no new
+/// client. The options are immutable: each method returns a new instance.
 public final class TlsOptions {
     private final TlsFiles files;
     private final TlsVersion versionMin;
@@ -16,14 +16,14 @@ public final class TlsOptions {
         this.versionMin = versionMin;
     }
 
-    /// TLS with brokers whose certificates these authorities have signed. A broker's certificate must also be for the
-    /// host name, or the address, at which it is reached.
+    /// Returns options that trust broker certificates signed by these authorities. A certificate must also match the
+    /// host name or address that the client connects to.
     public static TlsOptions trusting(Path authorities) {
         return new TlsOptions(
                 TlsFiles.trusting(Objects.requireNonNull(authorities, "authorities")), TlsVersion.TLS_1_3);
     }
 
-    /// Shows this certificate to brokers that ask for one.
+    /// Presents this client certificate to brokers that request one.
     ///
     /// @param key its private key (PKCS #8, PKCS #1 or SEC 1; not encrypted)
     public TlsOptions withCertificate(Path certificate, Path key) {
@@ -35,7 +35,7 @@ public final class TlsOptions {
                 versionMin);
     }
 
-    /// Takes TLS 1.2 too; by default only 1.3.
+    /// Also accepts TLS 1.2. By default, only TLS 1.3 is accepted.
     public TlsOptions allowingTls12() {
         return new TlsOptions(files, TlsVersion.TLS_1_2);
     }

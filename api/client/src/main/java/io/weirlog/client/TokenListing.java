@@ -2,7 +2,7 @@ package io.weirlog.client;
 
 import java.time.Instant;
 
-/// A token by which a program is a user.
+/// A token with which a program authenticates as a user.
 ///
-/// @param id by which it is revoked; the token does not follow from it
+/// @param id identifies the token for revocation; the secret cannot be derived from it
 public record TokenListing(String id, String user, Instant expiresAt, String description) {}

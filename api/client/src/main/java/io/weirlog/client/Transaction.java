@@ -2,10 +2,10 @@ package io.weirlog.client;
 
 import java.util.Map;
 
-/// What a [TransactionalProducer]'s block writes: all of it or nothing. For the thread that runs the block, until that
-/// returns.
+/// An open transaction of a [TransactionalProducer], whose writes are atomic. Only the thread that runs the block may
+/// use it, and only until the block returns.
 public interface Transaction {
-    /// Hands a record over. It is written while the block goes on, and if that fails, nothing of the transaction is.
+    /// Sends a record asynchronously. If the write fails, the whole transaction is aborted.
     ///
     /// @throws WeirlogException if an earlier record was not written: the transaction is aborted
     void send(ProducerRecord record);
@@ -20,7 +20,7 @@ public interface Transaction {
         send(ProducerRecord.of(topic, key, value));
     }
 
-    /// Stores offsets of a group without members together with the records. For what a [GroupConsumer] reads there is
-    /// [TransactionalProducer#transform].
+    /// Commits offsets of a group without members as part of this transaction. For records read by a [GroupConsumer],
+    /// use [TransactionalProducer#transform].
     void commit(String groupId, Map<PartitionRef, GroupPosition> offsets);
 }

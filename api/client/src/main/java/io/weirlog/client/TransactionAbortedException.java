@@ -3,8 +3,8 @@ package io.weirlog.client;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.Problem;
 
-/// Nothing of the transaction was written, for a reason that may pass: it was open for longer than its timeout, an
-/// operator has aborted it, or brokers were away for too long. Run it again.
+/// Thrown when a transaction was aborted for a transient reason: it timed out, an operator aborted it, or brokers were
+/// unavailable for too long. Nothing was committed, so run the transaction again.
 public final class TransactionAbortedException extends WeirlogException {
     private static final long serialVersionUID = 1;
 

@@ -2,9 +2,10 @@ package io.weirlog.client;
 
 /// Writes one transaction, for [TransactionalProducer#run].
 ///
-/// @param <E> what it may throw besides unchecked exceptions
+/// @param <E> the checked exception that the block may throw
 @FunctionalInterface
 public interface TransactionBlock<E extends Exception> {
-    /// Once it returns, the transaction is committed; if it throws, nothing of it is written.
+    /// Performs the transaction's writes. The transaction is committed if this method returns, and aborted if it
+    /// throws.
     void run(Transaction transaction) throws E;
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param partitions those that the transaction has written to; partitions of `__offsets` stand for offsets of groups
 /// @param abortedWithin how long the open transaction has left; empty if none is open
 /// @param lastEndedBy empty if no transaction of the id has ended yet
-/// @param used when anything changed last
+/// @param used the time of the last change
 public record TransactionDescription(
         TransactionListing summary,
         Duration timeout,

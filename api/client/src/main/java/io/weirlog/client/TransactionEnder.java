@@ -9,6 +9,6 @@ public enum TransactionEnder {
     TAKEOVER,
     /// [Transactions#abort], or a tool of Kafka's.
     OPERATOR,
-    /// Something that this client does not know.
+    /// A value that this client version does not know.
     UNKNOWN
 }

@@ -3,8 +3,8 @@ package io.weirlog.client;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.Problem;
 
-/// No broker has said in time whether the transaction was committed. Close the producer and make a new one. A group
-/// consumer that was read by [TransactionalProducer#transform] goes on from whatever came of it.
+/// Thrown when no broker confirmed in time whether the transaction was committed. Close the producer and create a new
+/// one. A group consumer used with [TransactionalProducer#transform] resumes according to the actual outcome.
 public final class TransactionInDoubtException extends WeirlogException {
     private static final long serialVersionUID = 1;
 

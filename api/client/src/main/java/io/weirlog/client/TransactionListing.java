@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// A transactional id.
 ///
-/// @param begun of the transaction that is open, or of which not all partitions have been told the end
+/// @param begun the start time of the transaction that is open, committing or aborting
 public record TransactionListing(
         String transactionalId,
         TransactionState state,

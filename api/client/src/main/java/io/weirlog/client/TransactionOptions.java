@@ -18,7 +18,7 @@ public final class TransactionOptions {
         records = builder.records;
     }
 
-    /// @param transactionalId names the producer, whichever process runs it
+    /// @param transactionalId identifies the producer across processes and restarts
     public static Builder builder(String transactionalId) {
         return new Builder(transactionalId);
     }
@@ -32,7 +32,8 @@ public final class TransactionOptions {
         return timeout;
     }
 
-    /// How the records are sent; default [ProducerOptions#defaults]. None is sent for longer than the timeout.
+    /// Returns the options for sending records. The default is [ProducerOptions#defaults]. The delivery timeout is
+    /// capped at the transaction timeout.
     public ProducerOptions records() {
         return records;
     }
@@ -52,7 +53,8 @@ public final class TransactionOptions {
             return this;
         }
 
-        /// @throws IllegalArgumentException if these would have records count that may be lost or doubled
+        /// @throws IllegalArgumentException unless the options use acks=all and idempotence, which prevent lost and
+        ///     duplicate records
         public Builder records(ProducerOptions options) {
             if (options.acks() != Acks.ALL || !options.isIdempotent()) {
                 throw new IllegalArgumentException("records of a transaction need acks(ALL) and idempotent(true)");

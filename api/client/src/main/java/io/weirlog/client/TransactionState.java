@@ -1,14 +1,14 @@
 package io.weirlog.client;
 
-/// What a transactional id is at.
+/// The state of a transactional id.
 public enum TransactionState {
-    /// It has had no transaction.
+    /// The id has had no transaction yet.
     EMPTY,
     OPEN,
-    /// Decided, but not all partitions have been told.
+    /// The outcome is decided, but some partitions have no transaction marker yet.
     COMMITTING,
     ABORTING,
-    /// So its last transaction ended.
+    /// The last transaction was committed.
     COMMITTED,
     ABORTED,
     /// A state that this client does not know.

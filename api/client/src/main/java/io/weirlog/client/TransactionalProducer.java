@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes transactions: records to any topics, and offsets of groups, all or nothing. For one thread at a time; only
-/// [#close] may come from another.
+/// Atomically writes records to any topics and commits group offsets. Only one thread may use it at a time, but any
+/// thread may call [#close].
 ///
 /// ```
 /// try (var producer = client.transactions("transfers")) {
@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 ///     });
 /// }
 /// ```
-/// Readers with [Isolation#READ_COMMITTED] see all of it, or nothing; others see records at once. Brokers that move or
-/// die are waited for until the transaction's timeout, and nothing is doubled by that.
+/// Consumers with [Isolation#READ_COMMITTED] see all of a transaction or none of it; others see its records at once.
+/// After a leader change or a broker failure, the producer retries until the transaction timeout, without duplicates.
 ///
-/// One instance at a time has a transactional id: whoever begins last. A former one gets [ProducerFencedException].
+/// The instance that started last owns the transactional id. Earlier instances get a [ProducerFencedException].
 public final class TransactionalProducer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionalProducer.class);
 
@@ -30,7 +30,7 @@ public final class TransactionalProducer implements AutoCloseable {
     private final TransactionSession session;
     private final Consumer<TransactionalProducer> onClosed;
 
-    /// @param records that belong to transactions of this id
+    /// @param records the producer that sends the records of this transactional id
     TransactionalProducer(
             TransactionOptions options,
             UnaryCalls calls,
@@ -50,14 +50,13 @@ public final class TransactionalProducer implements AutoCloseable {
         void on(OpenTransaction transaction) throws E;
     }
 
-    /// Writes what the block sends, and returns once that is committed. If the block throws, nothing of it is written,
-    /// and what it threw is thrown on.
+    /// Runs the block in a transaction, and returns once that is committed. If the block throws, the transaction is
+    /// aborted and the exception is rethrown.
     ///
     /// @throws TransactionAbortedException if nothing was written, and running it again may help
     /// @throws ProducerFencedException if another instance has taken over: nothing was written, and nothing will be
-    /// @throws TransactionInDoubtException if no broker told in time whether it is committed
-    /// @throws WeirlogException if nothing was written, and would not be another time, as with a record that is too
-    ///     large
+    /// @throws TransactionInDoubtException if no broker confirmed the outcome in time
+    /// @throws WeirlogException if nothing was written and a retry would fail too, as with an oversized record
     public <E extends Exception> void run(TransactionBlock<E> block) throws E {
         write(block::run);
     }
@@ -78,15 +77,15 @@ public final class TransactionalProducer implements AutoCloseable {
         }
     }
 
-    /// Polls a group's consumer, and has the records' effect written together with the group's new offsets: each
-    /// record has its effect once, whatever fails. If anything does, the next call reads the same records again, or
-    /// another member that owns their partitions by then.
+    /// Polls a group consumer, transforms the records, and commits the output and the group's offsets in one
+    /// transaction. Each record therefore takes effect exactly once. If the transaction aborts, the next call or the
+    /// partitions' new owner reads the same records again.
     ///
-    /// The consumer should read with [Isolation#READ_COMMITTED] if its topics are written in transactions. It
-    /// commits nothing by itself any more.
+    /// The consumer should use [Isolation#READ_COMMITTED] if its topics are written in transactions. This call disables
+    /// its automatic commits.
     ///
     /// @param timeout how long to wait for records
-    /// @return how many records were dealt with: 0 if none came in time, or if they went to another member
+    /// @return the number of records processed; 0 if none arrived in time or their partitions moved to another member
     /// @throws WeirlogException as [#run] and [GroupConsumer#poll]
     public <E extends Exception> int transform(
             GroupConsumer consumer, Duration timeout, RecordsTransformer<E> transformer) throws E {
@@ -117,7 +116,7 @@ public final class TransactionalProducer implements AutoCloseable {
                 || reason == ErrorReason.ERROR_REASON_UNKNOWN_MEMBER;
     }
 
-    /// Waits for a transaction under way in another thread, at most for its timeout, and takes no further one.
+    /// Rejects new transactions, and waits up to the transaction timeout for one in progress on another thread.
     @Override
     public void close() {
         use.end();

@@ -30,12 +30,12 @@ public final class Transactions {
         this.timeout = calls.connections().config().requestTimeout();
     }
 
-    /// All transactional ids of the cluster, as far as their coordinators can be asked.
+    /// Lists all transactional ids whose coordinators are reachable.
     public TransactionList list() {
         return list(ListTransactionsRequest.getDefaultInstance());
     }
 
-    /// Those with a transaction that is open, or of which not all partitions have been told the end.
+    /// Lists the transactional ids whose transaction is open, committing or aborting.
     public TransactionList listUnfinished() {
         return list(ListTransactionsRequest.newBuilder()
                 .addStates(io.weirlog.v1.TransactionState.TRANSACTION_STATE_OPEN)
@@ -46,7 +46,7 @@ public final class Transactions {
 
     private TransactionList list(ListTransactionsRequest wanted) {
         var found = new ArrayList<TransactionListing>();
-        // A coordinator may be silent for some pages only, and its ids are missing all the same.
+        // Collect errors from every page: a coordinator that fails for only one page still leaves the list incomplete.
         var missing = new LinkedHashMap<String, WeirlogException>();
         var pageToken = "";
         do {

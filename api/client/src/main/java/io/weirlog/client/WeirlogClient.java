@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /// A client of one cluster: the connections that its producers, consumers and admin share. Thread-safe.
 ///
-/// Nothing is connected until it is needed, so a broker that cannot be reached shows with the first request.
+/// The client connects lazily, so an unreachable broker causes an error only at the first request.
 public final class WeirlogClient implements AutoCloseable {
     private final Connections connections;
     private final UnaryCalls calls;
@@ -43,7 +43,8 @@ public final class WeirlogClient implements AutoCloseable {
         queues = new Queues(calls, admin);
     }
 
-    /// A client with default settings for the cluster of these brokers, each `host:port`; one that runs is enough.
+    /// Creates a client with default settings. Each bootstrap address is `host:port`, and one reachable broker is
+    /// enough.
     public static WeirlogClient connect(String... addresses) {
         return builder().bootstrap(addresses).build();
     }
@@ -56,17 +57,17 @@ public final class WeirlogClient implements AutoCloseable {
         return admin;
     }
 
-    /// The keys of nodes, some of which can change at run time.
+    /// Returns the API for node settings, some of which can change at run time.
     public Settings settings() {
         return new Settings(calls, Optional.empty());
     }
 
-    /// The recovery from metadata that went back.
+    /// Returns the API for recovering from a rollback of the cluster's metadata.
     public Recoveries recoveries() {
         return new Recoveries(calls);
     }
 
-    /// The nodes that keep the metadata.
+    /// Returns the API for administering the controllers, which store the metadata.
     public Controllers controllers() {
         return controllers;
     }
@@ -91,12 +92,12 @@ public final class WeirlogClient implements AutoCloseable {
         return new Backups(calls);
     }
 
-    /// Consumer groups, for those who look after them.
+    /// Returns the API for administering consumer groups.
     public Groups groups() {
         return groups;
     }
 
-    /// Transactions of all producers, for those who look after them.
+    /// Returns the API for administering the transactions of all producers.
     public Transactions transactions() {
         return transactions;
     }
@@ -130,15 +131,15 @@ public final class WeirlogClient implements AutoCloseable {
         return producer;
     }
 
-    /// A producer of transactions with the default options.
+    /// Creates a transactional producer with the default options.
     ///
-    /// @param transactionalId names the producer, whichever process runs it
+    /// @param transactionalId identifies the producer across processes and restarts
     public TransactionalProducer transactions(String transactionalId) {
         return transactions(TransactionOptions.builder(transactionalId).build());
     }
 
-    /// A producer that writes records to any topics, and offsets of groups, all or nothing. With its first
-    /// transaction it takes over from whoever had its id.
+    /// Creates a producer that atomically writes records and group offsets. Its first transaction fences any earlier
+    /// producer with the same transactional id.
     public TransactionalProducer transactions(TransactionOptions options) {
         var records = new StreamProducer(
                 options.records().inTransactions(options.transactionalId(), options.timeout()),
@@ -163,14 +164,14 @@ public final class WeirlogClient implements AutoCloseable {
         return new PartitionImport(partition, position, calls, metadata);
     }
 
-    /// A member of a group, which joins with its first poll.
+    /// Creates a group consumer, which joins its group at the first poll.
     public GroupConsumer groupConsumer(GroupOptions options) {
         var consumer = new StreamGroupConsumer(options, admin, calls, consumers::remove);
         consumers.add(consumer);
         return consumer;
     }
 
-    /// A member of a group that calls `handler` with its records, on a thread of its own, until it is closed.
+    /// Starts a group consumer that passes its records to `handler` on a dedicated thread until it is closed.
     public GroupProcessor process(GroupOptions options, RecordsHandler handler) {
         var consumer = new StreamGroupConsumer(options, admin, calls, consumers::remove);
         var processor = new GroupProcessor(options.groupId(), consumer, handler, processors::remove);
@@ -206,16 +207,16 @@ public final class WeirlogClient implements AutoCloseable {
 
         private Builder() {}
 
-        /// Brokers to ask first, each `host:port`.
+        /// Adds bootstrap brokers, each as `host:port`.
         ///
-        /// @throws IllegalArgumentException if one is no address
+        /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(String... addresses) {
             return bootstrap(Arrays.asList(addresses));
         }
 
-        /// Brokers to ask first, each `host:port`.
+        /// Adds bootstrap brokers, each as `host:port`.
         ///
-        /// @throws IllegalArgumentException if one is no address
+        /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(Collection<String> addresses) {
             addresses.forEach(address -> bootstrap.add(Address.parse(address)));
             return this;
@@ -233,25 +234,25 @@ public final class WeirlogClient implements AutoCloseable {
             return this;
         }
 
-        /// After how long producers and consumers look whether their topics have more partitions; default 1 minute.
+        /// Sets how often producers and consumers check their topics for new partitions. The default is 1 minute.
         public Builder metadataMaxAge(Duration age) {
             this.metadataMaxAge = Checks.positive("metadataMaxAge", age);
             return this;
         }
 
-        /// The largest message taken from a broker; default 64 MiB. It must be larger than the largest batch.
+        /// Sets the size limit for messages from a broker, which must exceed the largest batch. The default is 64 MiB.
         public Builder maxMessageBytes(int bytes) {
             this.maxMessageBytes = (int) Checks.atLeast("maxMessageBytes", bytes, MESSAGE_BYTES_MIN);
             return this;
         }
 
-        /// Speaks TLS, and nothing else; by default nothing is secured.
+        /// Uses TLS for all connections. The default is plaintext.
         public Builder tls(TlsOptions options) {
             this.tls = Optional.of(options);
             return this;
         }
 
-        /// Logs in as that user. The password stays here: brokers are only shown that it is known.
+        /// Logs in as this user with SCRAM, which never sends the password to a broker.
         ///
         /// @throws IllegalArgumentException if either is empty
         public Builder login(String user, char[] password) {
@@ -259,18 +260,18 @@ public final class WeirlogClient implements AutoCloseable {
             return this;
         }
 
-        /// Shows a token with each call: one that `weirlog token create` has printed, or one of the OpenID provider
-        /// that the cluster trusts. Without TLS it can be read on the network.
+        /// Sends a bearer token with each call. The token comes from `weirlog token create` or from the OpenID provider
+        /// that the cluster trusts. Without TLS, it is readable on the network.
         ///
-        /// @throws IllegalArgumentException if it cannot be a token
+        /// @throws IllegalArgumentException if the token is malformed
         public Builder token(String token) {
             this.login = Optional.of(ClientLogin.token(token));
             return this;
         }
 
-        /// The same for tokens that are renewed while the client runs, as an OpenID provider's are every hour or so.
+        /// Sends a bearer token that can change while the client runs, such as an OpenID token that is renewed hourly.
         ///
-        /// @param source gives the one to show now, on any thread, without waiting
+        /// @param source returns the current token; it is called on any thread and must not block
         public Builder token(Supplier<String> source) {
             this.login = Optional.of(ClientLogin.token(source));
             return this;

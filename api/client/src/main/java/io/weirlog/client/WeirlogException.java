@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A request failed. The message says what was wrong and what to do; [#reason] and [#metadata] say it to programs.
+/// Thrown when a request fails. The message gives the cause and the remedy. Programs should use [#reason] and
+/// [#metadata].
 ///
-/// Not final: reasons that programs commonly catch have a class of their own.
+/// Reasons that programs commonly catch have their own subclasses.
 public class WeirlogException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /// What gRPC says of a port that speaks HTTP/1 or anything else, before it prints the bytes.
+    /// The start of gRPC's error message for a port that speaks another protocol, such as HTTP/1.
     private static final String NO_GRPC = "First received frame was not SETTINGS";
 
     private final Problem problem;
@@ -31,7 +32,7 @@ public class WeirlogException extends RuntimeException {
         this.outcome = outcome;
     }
 
-    /// What a broker said of a request.
+    /// Converts a broker's error to the matching exception type.
     static WeirlogException of(Problem problem) {
         if (problem.getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE) {
             return OffsetOutOfRangeException.of(problem);
@@ -45,7 +46,7 @@ public class WeirlogException extends RuntimeException {
         return new WeirlogException(problem.getMessage(), problem, null, null);
     }
 
-    /// What a broker, or the client itself, says of records that were to be appended.
+    /// Creates the exception for an append that failed at the broker or in the client.
     static WeirlogException append(Problem problem, AppendOutcome outcome) {
         return append(problem, outcome, null);
     }
@@ -66,17 +67,17 @@ public class WeirlogException extends RuntimeException {
                 : " (the records are not in the log)";
     }
 
-    /// The client itself could not do it.
+    /// Creates the exception for a failure inside the client.
     static WeirlogException local(Status.Code code, ErrorReason reason, String message) {
         return of(Problems.problem(code, reason, message));
     }
 
-    /// The same, with what kept it.
+    /// Creates an exception with an underlying cause.
     static WeirlogException of(Problem problem, Throwable cause) {
         return new WeirlogException(problem.getMessage(), problem, null, cause);
     }
 
-    /// A call that ended with `failure`; where no broker explained it, the message names the cause below.
+    /// Creates the exception for a failed call. If no broker gave a reason, the message names the underlying cause.
     static WeirlogException of(String what, Throwable failure) {
         var problem = explain(what, failure);
         if (problem.getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE) {
@@ -88,7 +89,7 @@ public class WeirlogException extends RuntimeException {
         return new WeirlogException(problem.getMessage(), problem, null, failure);
     }
 
-    /// The problem behind `failure`, its message completed if no broker wrote it.
+    /// Extracts the problem from `failure`, and adds context to its message if no broker gave a reason.
     static Problem explain(String what, Throwable failure) {
         var problem = Problems.fromThrowable(failure);
         if (problem.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED) {
@@ -108,7 +109,7 @@ public class WeirlogException extends RuntimeException {
                     .build();
         }
         if (problem.getCode() == Status.Code.UNIMPLEMENTED.value()) {
-            // As at the port between nodes.
+            // The internal port between nodes answers this way, for example.
             return problem.toBuilder()
                     .setMessage(what + ": it does not know this call: use the port for clients, by default 7171, and a"
                             + " broker that is no older than the client")
@@ -127,8 +128,8 @@ public class WeirlogException extends RuntimeException {
                 .anyMatch(cause -> String.valueOf(cause.getMessage()).contains(NO_GRPC));
     }
 
-    /// Whether, and how, TLS is the cause. A port that speaks TLS only ends a connection without it by a GOAWAY
-    /// with this code; gRPC tells of it in the status' text alone.
+    /// Returns the TLS cause of the failure, if any. A TLS-only port closes a plaintext connection with a GOAWAY of
+    /// INADEQUATE_SECURITY, which gRPC exposes only in the status text.
     static Optional<TlsFailure> tlsFailure(Throwable failure) {
         if (String.valueOf(failure.getMessage()).contains("INADEQUATE_SECURITY")) {
             return Optional.of(
@@ -142,7 +143,7 @@ public class WeirlogException extends RuntimeException {
         return Objects.requireNonNullElse(super.getMessage(), "");
     }
 
-    /// Why, as the contract lists it; `ERROR_REASON_UNSPECIFIED` if no broker explained it, as when none was reached.
+    /// Returns the error reason, or `ERROR_REASON_UNSPECIFIED` if there is none, as when no broker was reachable.
     public final ErrorReason reason() {
         return problem.getReason();
     }
@@ -157,7 +158,7 @@ public class WeirlogException extends RuntimeException {
         return problem.getMetadataMap();
     }
 
-    /// For failed writes: whether the records may be in the log all the same.
+    /// Returns, for a failed write, whether the records may still be in the log.
     public final Optional<AppendOutcome> outcome() {
         return Optional.ofNullable(outcome);
     }

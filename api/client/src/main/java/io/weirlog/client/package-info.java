@@ -7,8 +7,8 @@
 /// }
 /// ```
 ///
-/// Offsets are plain `long` here and never negative: one object per record more would cost users more than it protects.
-/// The record format knows null keys, values and header values, so these alone are `@Nullable`.
+/// Offsets are plain `long` values and never negative, because a wrapper type would cost an allocation per record. Only
+/// keys, values and header values are `@Nullable`, because the record format allows null for them.
 ///
 /// The package is flat so that its internals need not be public. The implementation of each public type:
 ///

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 /// A cluster of one broker in this process, for tests. It has free ports of the loopback interface, and a temporary
 /// folder that is deleted when it is closed. Thread-safe.
 public final class EmbeddedBroker implements AutoCloseable {
-    /// What the server's classes are compiled for.
+    /// The Java version for which the server is compiled.
     static final int JAVA_VERSION_MIN = 25;
 
     private static final Duration RECORDS_TIMEOUT = Duration.ofSeconds(30);
@@ -56,7 +56,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
     }
 
-    /// For [WeirlogClient#connect]: `host:port`.
+    /// Returns the `host:port` for [WeirlogClient#connect].
     public String address() {
         return node.address();
     }
@@ -66,17 +66,17 @@ public final class EmbeddedBroker implements AutoCloseable {
         return node.kafkaAddress();
     }
 
-    /// A client that all share. It is closed with the broker.
+    /// Returns the shared client, which is closed with the broker.
     public WeirlogClient client() {
         return client;
     }
 
-    /// Creates a topic that nobody else has, and returns its name.
+    /// Creates a topic with a unique name, and returns the name.
     public String createTopic(int partitions) {
         return createTopic("topic", partitions);
     }
 
-    /// @param prefix of the name, so that people can tell whose topic it is
+    /// @param prefix the start of the name, which identifies the test that owns the topic
     String createTopic(String prefix, int partitions) {
         var name = prefix + "-" + topicsCreated.incrementAndGet();
         client.admin().createTopic(NewTopic.named(name).withPartitions(partitions));

@@ -37,12 +37,12 @@ public final class WeirlogExtension
 
     private final Map<String, String> settings;
 
-    /// The classes and methods that run now, by their unique ids. The last of them stops the broker. A nested class has
-    /// the broker of the class around it, and several classes may inherit one field.
+    /// The unique ids of the running test classes and methods. The last one to finish stops the broker. A nested class
+    /// shares its enclosing class's broker, and several classes may inherit one field.
     private final Set<String> users = new HashSet<>();
 
-    /// By the unique id of the method, or of the class where a parameter belongs to all its methods. In the order of
-    /// the parameters.
+    /// The injected topics in parameter order, keyed by the unique id of the test method, or of the class for
+    /// class-level parameters.
     private final Map<String, List<String>> topics = new HashMap<>();
 
     private Optional<EmbeddedBroker> broker = Optional.empty();
@@ -60,7 +60,7 @@ public final class WeirlogExtension
         return new WeirlogExtension();
     }
 
-    /// The same with another value for a key of the node's configuration, such as `num.partitions`.
+    /// Returns a copy that overrides one node setting, such as `num.partitions`.
     public WeirlogExtension with(String key, String value) {
         var more = new HashMap<>(settings);
         more.put(key, value);
@@ -134,7 +134,7 @@ public final class WeirlogExtension
         users.add(context.getUniqueId());
     }
 
-    /// Also called where `begin` has failed, or was not called because another extension had.
+    /// Also runs if `begin` failed, or was skipped because another extension failed.
     private synchronized void end(ExtensionContext context) {
         topics.remove(context.getUniqueId());
         users.remove(context.getUniqueId());
@@ -183,7 +183,7 @@ public final class WeirlogExtension
         return created.get(index);
     }
 
-    /// The method's name as far as a topic may have it.
+    /// Returns the test method's name, sanitized and truncated for use in a topic name.
     private static String topicPrefix(ExtensionContext context) {
         var name = context.getTestMethod().map(Method::getName).orElse("topic").replaceAll("[^A-Za-z0-9_-]+", "-");
         return name.substring(0, Math.min(name.length(), TOPIC_PREFIX_LENGTH_MAX));
