@@ -16,49 +16,49 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// The active controller's judgement of the brokers: who is in service, who is taken out of it, who may stop.
+/// Tracks broker heartbeats on the active controller, and decides which brokers to fence, unfence, drain or let stop.
 ///
-/// A broker is *heard of* while its heartbeat stream is up and was used within the session timeout; after a break,
-/// for a short grace. A controller that has just become active knows nothing about anyone: brokers look for it as
-/// soon as the one before is gone, so each that is in service has a third of a session to be heard of; and once
-/// more than half of them are, the others have the short grace from then on: they may have died together with that
-/// controller. Where there was no active controller for a while, all brokers are looking for one, and each has a
-/// full session. That session begins with the first heartbeat of any of them, because a controller that has just
-/// started is slow to answer. But once a new life of one of them wants to register, they seem to have been
-/// restarted, and a third is enough again. A controller whose own clock jumped between two ticks was paused itself,
-/// and gives everyone a full session.
+/// A broker is *heard of* while its heartbeat stream is up and was used within the session timeout, and for a short
+/// grace period after the stream breaks. A newly active controller has no heartbeat history. After a failover, brokers
+/// look for it at once, so each unfenced broker gets a third of a session to send a heartbeat. Once more than half have
+/// done so, the rest get only the grace period, because they may have died with the old controller. After a period
+/// without an active controller, each broker gets a full session instead. That session begins at the first heartbeat
+/// from any broker, because a controller that has just started is slow to answer. It shrinks to a third again when a
+/// new incarnation of an awaited broker tries to register, which suggests that the brokers were restarted. If the
+/// controller's clock jumps between two ticks, the controller itself was paused, and it renews all sessions.
 ///
-/// | heard of | its wish | in the metadata     | proposed | told                                        |
+/// | heard of | requests | in the metadata     | proposed | reply                                       |
 /// |----------|----------|---------------------|----------|---------------------------------------------|
 /// | no       |          | in service          | fence    |                                             |
 /// | no       |          | fenced              |          |                                             |
 /// | yes, now | serve    | fenced, caught up   | unfence  | fenced                                      |
-/// | yes      | serve    | fenced and draining |          | fenced: only its operator calls a drain off |
+/// | yes      | serve    | fenced and draining |          | fenced: only an operator cancels a drain    |
 /// | yes, now | serve    | cancel is deferred  | unfence  | as in the metadata                          |
 /// | yes      | serve    | in service          |          | in service                                  |
 /// | yes      | drain    | in service          | drain    | whether it may stop                         |
 /// | yes      | stop     | in service          | fence    |                                             |
 ///
-/// Brokers that fall silent together are fenced together, by one command. Fenced one after another, each would seem
-/// to have led for a moment, alone, though none of them was there any more; and only the last one could lead again.
+/// Brokers that fall silent together are fenced by one command. If they were fenced one by one, leadership would pass
+/// from one dead broker to the next, and only the last of them could lead again.
 ///
-/// Nothing is decided here for good: a proposal is guarded by the broker's epoch, and counts once it is in the log.
-/// Each broker has at most one proposal under way, besides the fences that it shares with others.
+/// These decisions are only proposals: each is guarded by the broker's epoch, and takes effect once it is in the log.
+/// Each broker has at most one proposal in flight, besides commands that fence several brokers.
 public final class BrokerLiveness {
-    /// @param eagerMillis between heartbeats of a broker that waits for something
+    /// @param eagerMillis the heartbeat interval of a broker that is fenced or wants to drain or stop
     public record Times(long sessionMillis, long brokenStreamGraceMillis, long eagerMillis) {
-        /// Several heartbeats fit into a session, so that the loss of one is nothing.
+        /// Returns the normal heartbeat interval. A session covers several heartbeats, so losing one is harmless.
         long relaxedMillis() {
             return Math.max(1, sessionMillis / 6);
         }
 
-        /// For the first heartbeat after an outage. Silence of all brokers more likely means a slow controller.
+        /// Returns how long to wait for the first heartbeat after an outage. If all brokers are silent, a slow
+        /// controller is the more likely cause.
         long firstHeartbeatMillis() {
             return 3 * sessionMillis;
         }
 
-        /// To be heard of by a controller that has just become active. The last one may have died together with
-        /// leaders, whose partitions wait for this.
+        /// Returns how long brokers have to reach a new controller after a failover. It is short because leaders may
+        /// have died with the old controller, and their partitions are unavailable until it expires.
         long takeOverMillis() {
             return Math.max(1, sessionMillis / 3);
         }
@@ -70,7 +70,7 @@ public final class BrokerLiveness {
         STOP
     }
 
-    /// What to do to a broker's standing, through the log.
+    /// A change of a broker's state to propose to the log.
     public enum Step {
         FENCE,
         UNFENCE,
@@ -103,7 +103,7 @@ public final class BrokerLiveness {
 
         record StreamBroken(long stream, long nowMillis) implements Event {}
 
-        /// Whatever came of it. However it ended: the next tick decides anew.
+        /// A proposal for the broker has succeeded or failed. The next tick decides again in either case.
         record ProposalEnded(BrokerId broker) implements Event {}
 
         record Tick(long nowMillis) implements Event {}
@@ -113,12 +113,12 @@ public final class BrokerLiveness {
         record Answer(long stream, boolean fenced, boolean draining, boolean mayStop, long nextHeartbeatMillis)
                 implements Effect {}
 
-        /// The life of the broker that speaks on the stream is over.
+        /// Notifies the broker on this stream that its registration was removed or replaced.
         record EndLife(long stream, String message) implements Effect {}
 
         record Propose(BrokerId broker, BrokerEpoch epoch, Step step) implements Effect {}
 
-        /// Takes all of them out of service by one command.
+        /// Fences all these brokers with one command.
         record FenceTogether(List<BrokerLife> lives) implements Effect {
             public FenceTogether {
                 lives = List.copyOf(lives);
@@ -132,11 +132,11 @@ public final class BrokerLiveness {
         OptionalLong brokenAtMillis = OptionalLong.empty();
         long heardAtMillis;
         long metadataIndex;
-        /// Where the broker must have come to before it is put into service.
+        /// The metadata index that the broker must reach before it is unfenced.
         long caughtUpIndex;
         Wish wish = Wish.SERVE;
         int openProposals;
-        /// It has not spoken to this controller yet.
+        /// Whether this controller still waits for the broker's first heartbeat.
         boolean awaited;
 
         Session(BrokerEpoch epoch, long nowMillis) {
@@ -153,14 +153,14 @@ public final class BrokerLiveness {
     private final Map<BrokerId, BrokerEpoch> deferredCancels = new TreeMap<>();
     private boolean active;
     private long tickedAtMillis;
-    /// Whether the last tick left the judgement to the next one.
+    /// Whether the last tick postponed the liveness check to the next one.
     private boolean postponed;
 
     /// Whether brokers that were in service when this controller became active may still be looking for it.
     private boolean takingOver;
-    /// Whether they have a full session for that.
+    /// Whether the awaited brokers get a full session to find this controller, as they do after an outage.
     private boolean patient;
-    /// Until when their sessions wait for the first heartbeat of any broker.
+    /// After an outage, sessions do not expire until this time or the first heartbeat of any broker.
     private long firstHeartbeatDueMillis;
 
     public BrokerLiveness(Times times) {
@@ -182,8 +182,8 @@ public final class BrokerLiveness {
         return effects;
     }
 
-    /// Why another life of the broker must not be registered now; empty if it may. A broker that lives keeps its
-    /// place. One that may live keeps it until it is known.
+    /// Returns why a new incarnation of the broker cannot register now, or empty if it can. The registered incarnation
+    /// keeps the id for as long as it may be alive.
     public Optional<String> registrationBarrier(MetadataImage image, BrokerId id, UUID incarnation, long nowMillis) {
         var registered = image.broker(id).filter(broker -> !broker.incarnation().equals(incarnation));
         var session = sessions.get(id);
@@ -196,7 +196,7 @@ public final class BrokerLiveness {
                     .filter(each -> each.awaited)
                     .forEach(each -> each.heardAtMillis -= times.sessionMillis() - times.takeOverMillis());
         }
-        // Where brokers are fenced together, the next life waits until the former one is: see there.
+        // If brokers are fenced together, the old incarnation must be fenced first: see the class comment.
         boolean fencedFirst = Feature.BROKERS_ARE_FENCED_TOGETHER.isIn(image.featureLevel())
                 && !registered.get().fenced();
         return session.epoch.equals(registered.get().epoch()) && (fencedFirst || isHeardOf(session, nowMillis))
@@ -205,9 +205,9 @@ public final class BrokerLiveness {
                 : Optional.empty();
     }
 
-    /// Whether an operator's cancel of a drain must stay out of the log: the command would also put a broker
-    /// into service that is dead, stopping or behind. This controller then proposes it once the broker can
-    /// serve. A new life of the broker does not need it.
+    /// Whether an operator's cancellation of a drain must be deferred, because the command would also unfence a broker
+    /// that is dead, stopping or behind. This controller then proposes it once the broker can serve. A restart of the
+    /// broker makes it unnecessary.
     public boolean defersCancel(MetadataImage image, BrokerId id, BrokerEpoch epoch, long nowMillis) {
         var registered = image.broker(id).filter(broker -> broker.epoch().equals(epoch));
         if (!active || registered.isEmpty() || canServe(registered.get(), nowMillis)) {
@@ -235,7 +235,7 @@ public final class BrokerLiveness {
                     && !isSilent(session, nowMillis)
                     && session.metadataIndex >= session.caughtUpIndex;
         }
-        // Otherwise its fence may be on its way, and the cancel would undo it.
+        // A fence may be in flight for a stopping or silent broker, and the cancellation would undo it.
         return session.wish != Wish.STOP && !isSilent(session, nowMillis);
     }
 
@@ -318,7 +318,7 @@ public final class BrokerLiveness {
                 waits ? times.eagerMillis() : times.relaxedMillis());
     }
 
-    /// Whether every leadership that somebody else could have has gone.
+    /// Whether the broker is fenced, or is draining and has handed over every leadership that it can.
     private static boolean mayStop(MetadataImage image, BrokerImage broker) {
         return broker.fenced() || (broker.draining() && LeadershipsToMove.of(image, broker.id()) == 0);
     }
@@ -345,14 +345,14 @@ public final class BrokerLiveness {
         }
         deferredCancels.entrySet().removeIf(cancel -> !isDraining(image, cancel.getKey(), cancel.getValue()));
         if (nowMillis - tickedAtMillis >= times.sessionMillis() / 2) {
-            // Heartbeats of the time in which this process stood still are still to be read.
+            // This process was paused, and has not yet read the heartbeats that arrived meanwhile.
             renewSessions(nowMillis);
             takingOver = false;
         }
         boolean late = nowMillis - tickedAtMillis >= times.relaxedMillis();
         tickedAtMillis = nowMillis;
-        // The same after a shorter pause: they are read until the next tick. Where every tick is late, none of them
-        // is waited for twice.
+        // After a shorter pause, skip one check so that queued heartbeats can be read. Never skip two in a row, because
+        // every tick may be late.
         postponed = late && !postponed;
         if (postponed || awaitsFirstHeartbeat(nowMillis)) {
             return;
@@ -389,9 +389,9 @@ public final class BrokerLiveness {
                 .isPresent();
     }
 
-    /// With the first one whose time is over go all that have been silent for about as long: whatever ended them
-    /// may have ended them together. A broker with an unanswered proposal causes no fence, but is part of one: it
-    /// would otherwise stay in service alone.
+    /// When one session expires, also fences all brokers that have been silent for about as long, because they may have
+    /// failed together. A broker with a proposal in flight does not trigger a fence, but is included in one: it would
+    /// otherwise stay in service alone.
     private void fenceTogether(MetadataImage image, long nowMillis, List<Effect> effects) {
         var gone = new ArrayList<BrokerLife>();
         boolean due = false;
@@ -414,7 +414,7 @@ public final class BrokerLiveness {
     private boolean isSilent(Session session, long nowMillis) {
         boolean quiet =
                 session.brokenAtMillis.isPresent() || nowMillis - session.heardAtMillis >= times.sessionMillis() / 2;
-        // Who is still looking for a new controller has its whole time for that.
+        // A broker that is still looking for the new controller counts as silent only after its full timeout.
         return !isHeardOf(session, nowMillis) || (quiet && !session.awaited);
     }
 
@@ -427,7 +427,7 @@ public final class BrokerLiveness {
         }
     }
 
-    /// @param speaks whether this is about a heartbeat that has just come
+    /// @param speaks whether the broker's heartbeat has just arrived
     private void review(
             MetadataImage image, BrokerId id, Session session, long nowMillis, boolean speaks, List<Effect> effects) {
         var registered = image.broker(id).filter(broker -> broker.epoch().equals(session.epoch));
@@ -448,7 +448,8 @@ public final class BrokerLiveness {
         }
     }
 
-    /// @param speaks only then is it taken into service: the time of one that has died may not be over
+    /// @param speaks whether a heartbeat has just arrived. Unfencing requires that, because a dead broker's session may
+    ///     not have expired yet
     private Optional<Step> wanted(BrokerImage broker, Session session, boolean speaks) {
         boolean waits = broker.draining() ? broker.epoch().equals(deferredCancels.get(broker.id())) : broker.fenced();
         return switch (session.wish) {

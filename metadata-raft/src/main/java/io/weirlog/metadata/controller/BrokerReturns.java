@@ -20,7 +20,7 @@ import java.util.UUID;
 /// Remembers how the previous run of each broker ended. Below feature level 4 the metadata show only that a replica is
 /// no longer complete, not whether it lost its page cache or its disk.
 ///
-/// A controller that missed a registration assumes a crash, unless it has seen that life of the broker in service.
+/// A controller that missed a registration assumes a crash, unless it has seen that incarnation in service.
 final class BrokerReturns {
     /// @param powerCuts the page-cache partitions of which it was a complete replica when it lost power, each with the
     ///     leader epoch in which it has been leaderless since

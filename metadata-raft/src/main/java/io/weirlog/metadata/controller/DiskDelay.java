@@ -3,9 +3,9 @@ package io.weirlog.metadata.controller;
 import io.weirlog.common.TopicPartition;
 import java.util.List;
 
-/// What a broker's heartbeat says of one slow data directory. Directories that answer promptly are not reported.
+/// A slow data directory, as reported in a broker's heartbeat. Directories that respond promptly are not reported.
 ///
-/// @param delayMillis the longest wait for it lately
+/// @param delayMillis the longest recent I/O wait
 /// @param partitions whose replicas are in it
 public record DiskDelay(State state, long delayMillis, List<TopicPartition> partitions) {
     public DiskDelay {
@@ -13,11 +13,11 @@ public record DiskDelay(State state, long delayMillis, List<TopicPartition> part
     }
 
     public enum State {
-        /// It keeps its deadlines.
+        /// The directory is slow, but meets its deadlines.
         SLOW,
         /// A read, write or sync has missed its deadline.
         LATE,
-        /// It answers again, but not yet for long enough.
+        /// The directory responds again, but not yet for long enough to count as healthy.
         RECOVERING
     }
 }

@@ -32,9 +32,9 @@ import java.util.TreeSet;
 ///
 /// A disk that is late all the time still stores records, so a replica that the minimum needs is never barred.
 ///
-/// A replica leaves by the command with which a failed one leaves, which every version applies alike. The bar is
-/// needed because a hung replica of an idle partition has every record, so its leader would take it back at once.
-/// Safety depends on neither: the metadata machine checks each change.
+/// A slow replica leaves the in-sync set by the same command as a failed one, which every version applies alike. It
+/// must also be barred from joining: a hung replica of an idle partition has every record, so its leader would add it
+/// again at once. Safety depends on neither, because the metadata machine checks each change.
 public final class LateReplicas {
     /// How many times faster another disk must be.
     private static final int FASTER = 4;
@@ -77,7 +77,7 @@ public final class LateReplicas {
                 boolean late = disk.state() == DiskDelay.State.LATE;
                 boolean leads = partition.leader().equals(Optional.of(broker));
                 if (late && partition.inSyncReplicas().contains(broker) && (leads || isSpare)) {
-                    // Leaders first: all writers wait for those.
+                    // Handle leaders first, because a slow leader delays all writers.
                     changes.add(leads ? 0 : changes.size(), leave(image, id, partition, broker));
                 }
             }
@@ -87,7 +87,7 @@ public final class LateReplicas {
                 : List.copyOf(changes.subList(0, Math.min(changes.size(), MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX)));
     }
 
-    /// The proposal for this broker has ended, whatever came of it.
+    /// Records that the proposal for this broker has succeeded or failed.
     public void proposalEnded(BrokerId broker) {
         proposing.remove(broker);
     }
@@ -113,8 +113,8 @@ public final class LateReplicas {
         return image.broker(id).filter(broker -> broker.epoch().equals(epoch)).isPresent();
     }
 
-    /// A broker that has died reports no delay either, hence the age of the report. One that drains needs a
-    /// successor, and a disk that answers again will do.
+    /// Whether another in-sync replica has a much faster disk. Its report must be recent, because a dead broker reports
+    /// no delay either. A draining broker does not outpace a recovering disk, because it needs a successor.
     private boolean isOutpaced(
             MetadataImage image, long nowMillis, TopicPartition id, PartitionImage partition, DiskDelay disk) {
         boolean late = disk.state() == DiskDelay.State.LATE;

@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// When the active controller gives leaderships back to the preferred leaders: a broker that was away leads nothing
-/// when it comes back, and those that took over would carry its load for ever.
+/// Decides when the active controller moves leaderships back to the preferred leaders. A returning broker leads
+/// nothing, so without this the brokers that took over would carry its load indefinitely.
 ///
-/// Every so often each broker is looked at. Of the partitions that prefer it, it should lead all but a few percent. If
-/// it does not, all of them are proposed for which it is in sync and in service, in bounded batches, one under way at a
-/// time. Whether an election still makes sense is decided when it is applied.
+/// A periodic check finds the brokers that fail to lead more than a given percentage of the partitions that prefer
+/// them. If such a broker is in service, elections are proposed for all those partitions in which it is in sync. They
+/// go in bounded batches, one in flight at a time. The state machine validates each election again.
 public final class LeaderBalancer {
-    /// @param percentMax of the partitions that prefer a broker, others may lead so many without a remedy
+    /// @param percentMax the tolerated percentage of a broker's preferred partitions that it does not lead
     public record Rules(boolean enabled, long intervalMillis, int percentMax) {}
 
     private Rules rules;
@@ -55,7 +55,7 @@ public final class LeaderBalancer {
         nextCheckMillis = OptionalLong.empty();
     }
 
-    /// The elections to propose now: none while others are under way. Each batch is to be followed by [#ended].
+    /// Returns the elections to propose now, or none while a batch is in flight. Call [#ended] after each batch.
     public List<TopicPartition> tick(MetadataImage image, long nowMillis) {
         if (!rules.enabled() || underWay || nextCheckMillis.isEmpty()) {
             return List.of();
@@ -72,7 +72,7 @@ public final class LeaderBalancer {
         return batch;
     }
 
-    /// The last batch was answered, or came to nothing: then the rest waits for the next check.
+    /// Ends the batch in flight. If it got no reply, the remaining elections wait for the next check.
     public void ended(boolean answered) {
         underWay = false;
         if (!answered) {
@@ -90,7 +90,7 @@ public final class LeaderBalancer {
         }
     }
 
-    /// All elections that are due, in the order of the topics.
+    /// Returns all elections that are due, ordered by preferred broker and then by topic name.
     static List<TopicPartition> elections(MetadataImage image, int percentMax) {
         Map<BrokerId, Preference> preferences = new HashMap<>();
         for (var topic : image.topics()) {

@@ -4,7 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
 import java.util.Optional;
 
-/// What a draining broker still has to give up.
+/// Counts the leaderships that a draining broker still has to hand over.
 public final class LeadershipsToMove {
     private LeadershipsToMove() {}
 

@@ -23,7 +23,7 @@ final class LogChoice {
 
         record Waits() implements Verdict {}
 
-        /// Another complete replica has more, so this one leaves the complete ones.
+        /// Another complete replica has more records, so this one leaves the in-sync and eligible sets.
         record Leaves() implements Verdict {}
 
         /// A replica that does not count as complete has all records of the complete ones, and more.

@@ -46,7 +46,7 @@ public final class LogElections {
     /// @param leaders the winners of unclean elections
     public record Proposals(Map<BrokerId, List<IsrChange>> leaving, Map<TopicPartition, BrokerId> leaders) {}
 
-    /// Keeps one life of a broker fenced while some of its logs are not compared.
+    /// Keeps one incarnation of a broker fenced until its logs have been compared or the wait has expired.
     private record Hold(BrokerEpoch epoch, long untilMillis, Set<TopicPartition> open) {}
 
     private final long sessionMillis;
@@ -66,7 +66,7 @@ public final class LogElections {
         this.waitMillis = Math.min(sessionMillis, WAIT_MILLIS_MAX);
     }
 
-    /// The time for a broker's report. A silent broker leaves half of the wait to compare the others.
+    /// Returns the timeout for a broker's report. If it expires, half of the wait remains to compare the other logs.
     public long reportMillisMax() {
         return waitMillis / 2;
     }
@@ -76,7 +76,7 @@ public final class LogElections {
         returns.registers(image, command);
     }
 
-    /// Whether a broker that is ready to serve must stay fenced. The first call for a life begins its wait.
+    /// Whether a broker that is ready to serve must stay fenced. The first call for an incarnation starts its wait.
     public boolean holds(MetadataImage image, BrokerId id, long nowMillis) {
         returns.asksToServe(image, id);
         if (!returns.isStartingAfterCrash(image, id)) {

@@ -4,7 +4,7 @@ import io.weirlog.common.BrokerId;
 import java.util.Comparator;
 import java.util.List;
 
-/// How far one replica's log goes.
+/// The offset range and the latest leader epochs of one replica's log.
 ///
 /// @param syncedOffset the records before it are durable; 0 from brokers before version 0.4.0
 /// @param epochs the latest ones, the latest first. A leader begins its epoch before it writes, so the first may have
@@ -49,12 +49,12 @@ public record LogEnd(BrokerId broker, long startOffset, long endOffset, long syn
         return lastEpoch() >= other.lastEpoch() && !other.covers(this);
     }
 
-    /// How many offsets of `other` this log lacks or has other records at.
+    /// Returns the number of offsets in `other` at which this log has no record or a different one.
     public long lacksOf(LogEnd other) {
         return Math.max(0, other.endOffset - Math.max(other.startOffset, commonEnd(other)));
     }
 
-    /// Up to where both hold the same: the end of the latest epoch that wrote both, in the shorter of the two (R1).
+    /// Returns the offset up to which both logs match: the lower end offset of their latest common epoch (R1).
     long commonEnd(LogEnd other) {
         for (var own : epochs) {
             for (var its : other.epochs) {

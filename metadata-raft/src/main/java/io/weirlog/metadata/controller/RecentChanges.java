@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The latest changes of the metadata, kept for those who follow them. One bounded store serves all followers, each
-/// of whom only remembers how far it is: a slow one costs nothing, and gets a snapshot once what it needs is gone.
+/// Buffers the latest metadata changes for the nodes that follow them. All followers share one bounded buffer and track
+/// only their own index. So a slow follower costs no memory, and gets a snapshot once its next change is evicted.
 ///
 /// Used by one thread at a time.
 public final class RecentChanges {
@@ -15,16 +15,16 @@ public final class RecentChanges {
     /// By the index of the log entry.
     private final TreeMap<Long, List<MetadataEvent>> changes = new TreeMap<>();
     private int events;
-    /// Everything after it is in `changes`.
+    /// All changes after this index are in `changes`.
     private long keptAfter;
     private MetadataImage newest = MetadataImage.EMPTY;
 
     /// What a follower needs next.
     public sealed interface Next {
-        /// It has everything.
+        /// The follower is up to date.
         record Nothing() implements Next {}
 
-        /// @param image the metadata, whatever the follower had
+        /// @param image replaces the follower's metadata
         record Snapshot(MetadataImage image) implements Next {}
 
         /// The entry of the log after those that the follower has; it may have changed nothing.
@@ -36,7 +36,7 @@ public final class RecentChanges {
         this.eventsMax = eventsMax;
     }
 
-    /// The newest image is `image`, whatever was before.
+    /// Discards all buffered changes and continues from `image`.
     public void reset(MetadataImage image) {
         changes.clear();
         events = 0;
@@ -44,10 +44,10 @@ public final class RecentChanges {
         newest = image;
     }
 
-    /// `led` led from the newest image to `image`.
+    /// Appends a change. `led` holds the events between the previous image and `image`.
     public void add(MetadataImage image, List<MetadataEvent> led) {
         changes.put(image.index(), List.copyOf(led));
-        // An entry that changed nothing takes its place too.
+        // An entry without events also counts towards the limit.
         events += weight(led);
         newest = image;
         while (events > eventsMax) {
@@ -65,7 +65,7 @@ public final class RecentChanges {
         return newest;
     }
 
-    /// For a follower that has everything up to `known`.
+    /// Returns the next update for a follower that has applied everything up to index `known`.
     public Next next(long known) {
         // A controller that is behind its follower has nothing for it until it has caught up.
         if (known >= newest.index()) {

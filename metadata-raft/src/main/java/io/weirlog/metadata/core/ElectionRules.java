@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
 
-/// Elections that somebody asks for: leaderships go back to the preferred leaders, where the placement had
-/// balanced them; and partitions that nobody may lead get a leader at any price.
+/// Runs requested elections. A preferred election restores the leader balance of the original placement. An unclean
+/// election gives a leaderless partition a leader even if records are lost.
 final class ElectionRules {
     private ElectionRules() {}
 
@@ -77,7 +77,7 @@ final class ElectionRules {
         };
     }
 
-    /// Once the leader may not go on, the first in-sync replica in the order of preference leads.
+    /// Ends the current leader's epoch, so that the first in-sync replica in preference order is elected.
     private static Result preferred(MetadataState state, TopicImage topic, PartitionImage partition) {
         var preferred = partition.replicas().getFirst();
         if (partition.leader().equals(Optional.of(preferred))) {
@@ -92,8 +92,8 @@ final class ElectionRules {
                 ElectionResult.ELECTED);
     }
 
-    /// A candidate that is gone by now is not replaced by another one, which may have less: the logs are to be
-    /// compared again.
+    /// If the candidate is no longer available, no other replica is elected in its place: that one might have fewer
+    /// records, so the logs must be compared again.
     private static Result unclean(
             MetadataState state, TopicImage topic, PartitionImage partition, Optional<BrokerId> candidate) {
         if (partition.leader().isPresent()) {

@@ -3,14 +3,14 @@ package io.weirlog.metadata.core;
 import java.util.Arrays;
 import java.util.List;
 
-/// A rule of the metadata that is younger than the first version. Voters of different versions decide the same
-/// commands, so it holds only from the feature level on that brought it: below, everything is decided as before.
+/// A metadata rule that was added after the first version. Voters of different versions apply the same commands, so a
+/// rule takes effect only from the feature level that introduced it. Lower levels keep the old behaviour.
 ///
 /// Commands and configs that are new have their level too: [FeatureGate], [TopicConfigKey#since]. A released level
 /// never changes, so a new feature takes the highest level that this version supports.
 public enum Feature {
-    /// A crash takes nothing that was synced before it was acknowledged: a replica of a topic with
-    /// `durability=fsync` stays among the complete ones.
+    /// A replica of a topic with `durability=fsync` still counts as complete after a crash, because it synced every
+    /// record before acknowledging it.
     SYNCED_REPLICAS_SURVIVE_CRASHES(
             2,
             "After a crash, a partition with durability=fsync has a leader again as soon as one replica that was in"
@@ -18,28 +18,28 @@ public enum Feature {
     /// Brokers that fall silent together are taken out of service by one command.
     BROKERS_ARE_FENCED_TOGETHER(
             2, "When several brokers fail at once, partitions need not wait for the last of them to come back."),
-    /// Brokers say which run of their machine's kernel they live in: a broker that was killed while its machine
-    /// went on has lost nothing, whatever the topic's durability.
+    /// Brokers report their kernel's boot id. A broker that was killed without a reboot has lost no records, whatever
+    /// the topic's durability.
     BOOT_IDS(
             2,
             "Killing a broker's process no longer takes its replicas with durability=page-cache out of sync, as long"
                     + " as the machine goes on."),
-    /// A request id that comes back with another request is refused, and not given the first one's answer.
+    /// A request id that is reused for a different request is rejected, instead of getting the first request's reply.
     REQUESTS_ARE_TOLD_APART(
             2, "An administrative request under the request_id of another one is refused, not answered like that one."),
-    /// What is refused because brokers are missing is decided anew when it comes again: they may be there now.
+    /// A rejection for lack of brokers is not cached, so a retry can succeed once the brokers are available.
     MISSING_BROKERS_MAY_COME(
             2, "A topic that was refused for want of brokers can be asked for again under the same request_id."),
-    /// Who asks for an unclean election says who is to lead, after a look at the logs.
+    /// The proposer of an unclean election compares the logs and names the new leader.
     ELECTIONS_NAME_CANDIDATES(
             2, "An unclean election chooses the replica with the most complete log, not the first one."),
-    /// Nothing takes '.' and '_' for the same any more.
+    /// Topic names that differ only in '.' and '_' no longer collide.
     NAMES_DIFFER_BY_A_DOT(2, "There can be a topic a_b beside a topic a.b."),
-    /// Brokers keep transactions together, write their markers, and hold their offsets back until they end.
+    /// Brokers coordinate transactions, write their markers, and hold their offset commits back until they end.
     TRANSACTIONS(2, "Records of several partitions, and offsets of a group, can be written all or not at all."),
     /// Coordinators answer `DeleteTransactionalId`.
     TRANSACTIONAL_ID_DELETION(3, "Transactional ids can be deleted."),
-    /// The metadata and the coordinators of `Write` requests remember whose a request id is.
+    /// The metadata and the coordinators of `Write` requests scope request ids by user.
     REQUEST_IDS_PER_USER(3, "A request is no longer refused because another user has chosen the same request_id."),
     /// The metadata keep users, tokens, access rules and quotas.
     ACCESS(2, "Users, tokens, access rules and quotas can be kept in the cluster."),
@@ -49,7 +49,7 @@ public enum Feature {
     ROLES(3, "Access rules can name roles, which users get by command or from their OpenID token."),
     /// The metadata take the requests of users about their own password and tokens.
     SELF_SERVICE(3, "Users can change their own password, and create and revoke their own tokens."),
-    /// Coordinators of groups store negative offsets, at which those of older versions stop loading.
+    /// Group coordinators store negative offsets, which older coordinators fail to load.
     NEGATIVE_OFFSETS(3, "Kafka clients can commit negative offsets, as KafkaJS does to reset a group."),
     /// Topics take [LenientConfigs], keep inherited configs apart from their own, and can stop being compacted.
     LENIENT_CONFIGS(
@@ -64,7 +64,7 @@ public enum Feature {
             3, "A broker whose data directory was put back from an older copy catches up before it may lead."),
     /// Data directories may have a journal, which older versions would not replay (L8).
     JOURNAL(3, "Small appends with durability=fsync are acknowledged sooner, through a journal on each disk."),
-    /// A registration replaces only a life of the broker that its sender has seen (R10).
+    /// A registration replaces only an incarnation of the broker that its sender has seen in the metadata (R10).
     LATE_REGISTRATIONS_ARE_REFUSED(
             3, "The delayed registration of a killed broker process no longer displaces its successor."),
     /// Each partition records since which leader epoch its elections have been clean (R12).
@@ -118,7 +118,7 @@ public enum Feature {
     private final int since;
     private final String change;
 
-    /// @param change what users notice of it, in a sentence
+    /// @param change one sentence that describes the user-visible change
     Feature(int since, String change) {
         this.since = since;
         this.change = change;
@@ -129,13 +129,13 @@ public enum Feature {
         return featureLevel >= since;
     }
 
-    /// The level that brought it.
+    /// Returns the feature level that introduced this feature.
     public int since() {
         return since;
     }
 
-    /// What users notice when a cluster goes from the level before to this one. Never empty: clients of every
-    /// version print the list under a heading.
+    /// Returns the user-visible changes that this level introduces. The list is never empty, because clients of every
+    /// version print it under a heading.
     public static List<String> changesOf(int featureLevel) {
         var changes = Arrays.stream(values())
                 .filter(feature -> feature.since == featureLevel)

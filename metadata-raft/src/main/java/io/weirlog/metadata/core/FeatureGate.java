@@ -39,14 +39,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Keeps out of the log what older voters do not know: a voter that cannot read an entry stops, and one that passes
-/// by a part of it decides otherwise than the rest.
+/// Keeps commands that older voters do not understand out of the log. A voter that cannot read an entry stops, and one
+/// that ignores part of an entry diverges from the others.
 ///
-/// Asked twice: before a command is proposed, where the refusal can name what is missing, and by the machine.
+/// The gate is checked twice: before a command is proposed, where the rejection can name what is missing, and when the
+/// state machine applies it.
 public final class FeatureGate {
     private FeatureGate() {}
 
-    /// The refusal of a command that a cluster at `featureLevel` must not be given; empty if it may be proposed.
+    /// Returns a rejection if the command needs a higher level than `featureLevel`, or empty if it may be proposed.
     public static Optional<MetadataReply.Rejected> refusal(int featureLevel, MetadataCommand command) {
         return refusalOfCommand(featureLevel, command).or(() -> switch (command) {
             case CreateTopic create ->
@@ -92,14 +93,14 @@ public final class FeatureGate {
                 : Optional.of(refusal(featureLevel, needed.since(), "this request"));
     }
 
-    /// The machine's part: configs that it does not know at its level it refuses as it always has.
+    /// The state machine's check. It omits configs, because the machine rejects those of higher levels as unknown.
     static Optional<MetadataReply.Rejected> refusalOfCommand(int featureLevel, MetadataCommand command) {
         int since = since(command);
         return since <= featureLevel ? Optional.empty() : Optional.of(refusal(featureLevel, since, "this request"));
     }
 
-    /// The feature level that a command needs, with the fields that it has set. A field that may be passed by needs
-    /// none: its rule asks [MetadataState#has].
+    /// Returns the feature level that a command needs, given the fields that it has set. A field that older voters can
+    /// ignore needs no level, because its rule checks [MetadataState#has].
     private static int since(MetadataCommand command) {
         return switch (command) { // No default: a new command must not compile without its level.
             case RegisterBroker _,

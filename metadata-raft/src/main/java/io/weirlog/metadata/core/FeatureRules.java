@@ -21,7 +21,7 @@ final class FeatureRules {
                     state.featureLevel(),
                     level);
         }
-        // A fenced broker may come back: it has to be unregistered if it is not to.
+        // Fenced brokers count too, because they may return. Unregister a broker that is gone for good.
         state.brokers().values().forEach(broker -> check("broker " + broker.id(), broker.features(), level, problems));
         state.controllers()
                 .values()

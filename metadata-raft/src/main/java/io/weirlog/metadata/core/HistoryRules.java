@@ -195,7 +195,7 @@ final class HistoryRules {
         return changed(state, new Recovery(false, now.cause(), List.of(), absent, now.adopted()));
     }
 
-    /// An excuse covers one absence. The broker's report ends it while the recovery is open, and its return later on.
+    /// A broker is excused for one absence only. During a recovery its report ends that; afterwards its unfencing does.
     static History afterChangeOf(BrokerImage broker, History history) {
         var recovery = history.recovery();
         return broker.fenced() || recovery.open() || !recovery.excused().contains(broker.id())

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Leaders change in-sync sets, and replicas leave them.
+/// Applies the in-sync set changes that leaders and failed replicas request.
 final class IsrRules {
     private IsrRules() {}
 
@@ -27,7 +27,7 @@ final class IsrRules {
         }
     }
 
-    /// Each change is decided by itself, in order: one that comes too late does not hold up the others.
+    /// Decides the changes in order and independently, so a stale change does not affect the others.
     static Decision alter(MetadataState state, AlterIsr command) {
         if (command.changes().size() > MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX) {
             return Decision.reject(
@@ -67,9 +67,9 @@ final class IsrRules {
         return stays ? lead(state, broker, change, topic, before) : leave(state, broker, change, topic, before);
     }
 
-    /// A replica whose log has failed takes itself out of the in-sync and the eligible set, and hands over if it
-    /// leads: it asks for the set as it is, without itself. The last one that has all that was acknowledged stays
-    /// what it is, for the records are nowhere else.
+    /// Removes a replica whose log has failed from the in-sync and eligible sets, and moves its leadership. The request
+    /// must name the current in-sync set without that replica. The last complete replica cannot leave, because no other
+    /// has all acknowledged records.
     private static Result leave(
             MetadataState state, BrokerId replica, IsrChange change, TopicImage topic, PartitionImage before) {
         if (!before.replicas().contains(replica)) {
@@ -93,8 +93,8 @@ final class IsrRules {
         var event = new PartitionChange(state, topic, ElectionReason.LEADER_GONE, Losses.ofFailedLog(replica))
                 .of(before, others);
         var after = event.map(MetadataEvent.PartitionChanged::partition).orElse(before);
-        // The records of one that has failed may come back with it: that is no reason for an unclean election (R12),
-        // which might choose the very same one.
+        // A failed replica may return with its records, so its leaving must not cause an unclean election (R12), which
+        // might even choose the same replica.
         boolean unclean = after.inSyncReplicas().contains(replica)
                 || (before.leader().isPresent()
                         && after.leader().isEmpty()
@@ -134,7 +134,7 @@ final class IsrRules {
         if (!change.inSync().stream().allMatch(member -> isEligible(state, before, member))) {
             return Result.refused(Reason.INELIGIBLE_REPLICA);
         }
-        // If the leader is draining, it hands over to whoever joins.
+        // A draining leader hands over to the joining replica.
         var event = new PartitionChange(state, topic, ElectionReason.DRAINING, Losses.NONE).of(before, wanted);
         return new Result(
                 event,

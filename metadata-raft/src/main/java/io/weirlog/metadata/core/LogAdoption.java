@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Enters the logs that a broker reports in a recovery, with the topics, partitions and replicas that they need. A log
-/// that does not fit the limits is left out, and its broker keeps it as a stray.
+/// Adds the logs that a broker reports in a recovery to the metadata, with the topics, partitions and replicas that
+/// they need. A log that would exceed a limit is skipped, and its broker keeps it as a stray.
 final class LogAdoption {
     /// An unknown topic keeps all records, and may have the gaps of compaction.
     private static final Map<String, String> SAFE_CONFIGS =

@@ -3,18 +3,18 @@ package io.weirlog.metadata.core;
 import io.weirlog.common.BrokerId;
 import java.util.Set;
 
-/// What the replicas of a partition may have lost when something happened to one of them.
+/// Classifies a partition's replicas by the data that they may have lost in a restart or failure.
 ///
-/// @param doubtful may have lost what they had acknowledged, by an unclean stop;
-///     those with `durability=fsync` have not
-/// @param incomplete may have lost any log with one of their disks
-/// @param logless have no usable log any more: they are complete under no circumstances
-/// @param renewed must not go on leading in the same epoch: their former life may have handed out records that they
-///     no longer have (R1)
+/// @param doubtful the replicas that stopped uncleanly and may have lost acknowledged records, unless the topic has
+///     `durability=fsync`
+/// @param incomplete the replicas whose log may have been on a lost disk
+/// @param logless the replicas without a usable log, which never count as complete
+/// @param renewed the replicas that must not keep leading in the same epoch. A restarted leader may have served records
+///     that it no longer has (R1)
 record Losses(Set<BrokerId> doubtful, Set<BrokerId> incomplete, Set<BrokerId> logless, Set<BrokerId> renewed) {
     static final Losses NONE = new Losses(Set.of(), Set.of(), Set.of(), Set.of());
 
-    /// The broker lives again.
+    /// Returns the losses of a restarted broker.
     static Losses ofNewLife(BrokerId broker, PreviousShutdown end) {
         var one = Set.of(broker);
         return switch (end) {
@@ -30,7 +30,7 @@ record Losses(Set<BrokerId> doubtful, Set<BrokerId> incomplete, Set<BrokerId> lo
         return new Losses(Set.of(), Set.of(), Set.of(broker), Set.of());
     }
 
-    /// The leadership goes to somebody else, or begins anew.
+    /// Ends the epoch of these leaders without loss of data. They may be elected again.
     static Losses ofLeadership(Set<BrokerId> leaders) {
         return new Losses(Set.of(), Set.of(), Set.of(), leaders);
     }

@@ -18,25 +18,25 @@ public final class MetadataLimits {
     public static final int CONTROLLERS_MAX = 16;
     public static final int ENDPOINTS_PER_NODE_MAX = 8;
 
-    /// A DNS name is no longer (RFC 1035).
+    /// The maximum length of a DNS name (RFC 1035).
     public static final int HOST_CHARS_MAX = 253;
 
     public static final int RACK_CHARS_MAX = 249;
     public static final int REJECT_MESSAGE_CHARS_MAX = 1_000;
 
-    /// The answers to all of them are kept for retries.
+    /// Bounds the reply that is cached for retries.
     public static final int ISR_CHANGES_PER_COMMAND_MAX = 1_000;
 
-    /// The answers to all of them are kept for retries.
+    /// Bounds the reply that is cached for retries.
     public static final int ELECTIONS_PER_COMMAND_MAX = 1_000;
 
-    /// The answers to all of them are kept for retries.
+    /// Bounds the reply that is cached for retries.
     public static final int MOVES_PER_COMMAND_MAX = 1_000;
 
-    /// Each step of a rebalance repeats them, in at most 100 KB.
+    /// Each rebalance step lists all moves in flight. This limit keeps that list within 100 KB.
     public static final int REBALANCE_MOVES_IN_FLIGHT_MAX = 500;
 
-    /// The answers to all of them are kept for retries.
+    /// Bounds the reply that is cached for retries.
     public static final int TOPICS_PER_COMMAND_MAX = 1_000;
 
     public static final int HEADS_PER_COMMAND_MAX = 1_000;
@@ -62,13 +62,13 @@ public final class MetadataLimits {
     public static final int RULES_MAX = 50_000;
     public static final int QUOTAS_MAX = 10_000;
     public static final int CAPACITY_QUOTAS_MAX = 10_000;
-    /// Brokers exchange a sum for each of them once a second.
+    /// Brokers exchange the usage of each prefix once a second.
     public static final int QUOTA_PREFIXES_MAX = 1_000;
 
     public static final int ROLES_MAX = 1_000;
     public static final int ROLE_GRANTS_MAX = 50_000;
 
-    /// Each one costs a lookup in each decision.
+    /// Each role costs one lookup in every authorization check.
     public static final int ROLES_PER_USER_MAX = 100;
 
     public static final int ROLE_CHARS_MAX = 255;
@@ -76,16 +76,16 @@ public final class MetadataLimits {
     /// The tokens that one user has created for themselves, expired ones included.
     public static final int OWN_TOKENS_PER_USER_MAX = 20;
 
-    /// Users create no tokens while the cluster has so many. The remaining places are for administrators.
+    /// Users cannot create tokens once the cluster has this many. The remaining capacity is for administrators.
     public static final int TOKENS_FOR_USERS_MAX = 9_000;
 
-    /// Adding and removing them is one event.
+    /// All rules that one command adds and removes go into one event.
     public static final int RULES_PER_COMMAND_MAX = 1_000;
 
-    /// Some names are the subjects of certificates.
+    /// Allows for names that are certificate subjects.
     public static final int PRINCIPAL_CHARS_MAX = 1_000;
 
-    /// Of a group or a transactional id, or what it begins with.
+    /// The maximum length of a group id, a transactional id, or a prefix of either.
     public static final int RESOURCE_NAME_CHARS_MAX = 1_000;
 
     public static final int TOKEN_DESCRIPTION_CHARS_MAX = 250;
@@ -93,7 +93,7 @@ public final class MetadataLimits {
     /// RFC 7677.
     public static final int SCRAM_ITERATIONS_MIN = 4_096;
 
-    /// Whoever logs in computes so many hashes, and so does a broker that is sent the password itself.
+    /// Bounds the hashing for each login: by the client, or by the broker if it receives the plain password.
     public static final int SCRAM_ITERATIONS_MAX = 100_000;
 
     public static final int SCRAM_SALT_BYTES_MIN = 8;
@@ -101,14 +101,14 @@ public final class MetadataLimits {
 
     public static final int PRODUCER_ID_BLOCK_IDS = 1_000;
 
-    /// One past the last producer id that is ever in a block. From here on they are made from names: see
+    /// The exclusive upper bound of the producer ids in blocks. Ids from here on are derived from names: see
     /// `ProducerSequence.client_id`.
     public static final long PRODUCER_IDS_END = 1L << 62;
 
-    /// Of one encoded command: well below what the Raft log takes as one entry.
+    /// The maximum size of an encoded command, well below the Raft log's limit for one entry.
     public static final int COMMAND_BYTES_MAX = 1 << 20;
 
-    /// How many log entries long an answer is kept for retries of its request: some ten seconds of the highest
-    /// rate that three voters commit at, hours of a usual one.
+    /// The number of log entries for which a reply is cached for retries. That is about ten seconds at the peak commit
+    /// rate of three voters, and hours at a typical rate.
     public static final long REQUEST_WINDOW_ENTRIES = 50_000;
 }

@@ -6,19 +6,17 @@ import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RebalanceRequest;
 import java.util.List;
 
-/// The metadata machine: what each command does to the state. A pure function, so that all voters agree (M2).
+/// The metadata state machine. Applying a command is a pure function, so all voters reach the same state (M2).
 ///
-/// A command is decided into events and an answer; the events make the new state. The order matters: first the
-/// answers that are too old are forgotten, then a request seen before is answered as before, then the command
-/// is decided.
+/// A command produces events and a reply, and the events produce the new state. The order matters: the machine first
+/// expires old cached replies, then answers a duplicate request from the cache, and only then decides the command.
 ///
-/// A refusal is kept like any other answer: an earlier attempt of the same request may still be on its way, and
-/// must not be applied after its sender was told that nothing was done. Only a refusal that passes by itself is
-/// not.
+/// Rejections are cached too. An earlier attempt of the same request may still be in flight, and must not be applied
+/// after its sender has received a rejection. Transient rejections are the exception.
 ///
-/// The answer to a generation is not kept either. Repeating that command changes nothing, and busy brokers would keep
-/// the window of answers full in every snapshot. The same holds for the steps of a rebalance, for changes of heads,
-/// and for the replicas' directories.
+/// Replies to `RecordGeneration` are not cached either. That command is idempotent, and busy brokers would keep the
+/// cache full in every snapshot. The same holds for rebalance steps, changes of archive heads, and directory
+/// assignments.
 public final class MetadataMachine {
     private MetadataMachine() {}
 

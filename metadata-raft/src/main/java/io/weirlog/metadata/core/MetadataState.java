@@ -23,8 +23,8 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import org.pcollections.TreePMap;
 
-/// All that the metadata machine knows. Immutable: a change shares almost everything with the state before it,
-/// so that keeping an old one is cheap and a reader is never disturbed.
+/// The complete, immutable state of the metadata machine. Each state shares most of its structure with the previous
+/// one, so old states are cheap to keep and readers need no lock.
 public final class MetadataState {
     public static final MetadataState EMPTY =
             new MetadataState(0, Nodes.NONE, TopicTable.EMPTY, 0, AccessImage.EMPTY, RequestLog.EMPTY);
@@ -48,7 +48,7 @@ public final class MetadataState {
 
     /// The state that a snapshot describes.
     ///
-    /// @param events that make it from nothing
+    /// @param events the events that build the state from the empty one
     /// @param answers in the order of the log
     public static MetadataState restore(
             long index, Collection<MetadataEvent> events, Collection<RequestLog.Answer> answers) {
@@ -63,8 +63,8 @@ public final class MetadataState {
         return new MetadataState(index, state.nodes, state.topics, state.nextProducerId, state.access, requests);
     }
 
-    /// The index of the last command applied; 0 before the first, which is never at 0 (the log opens with
-    /// an entry of its own).
+    /// Returns the index of the last applied command, or 0 before the first. No command has index 0, because the log
+    /// begins with an entry of Raft's own.
     public long index() {
         return index;
     }
@@ -88,7 +88,7 @@ public final class MetadataState {
         return nodes.brokers();
     }
 
-    /// The members of the metadata quorum that made themselves known, in the order of their ids.
+    /// Returns the registered controllers, ordered by id.
     public TreePMap<BrokerId, ControllerImage> controllers() {
         return nodes.controllers();
     }
@@ -126,7 +126,7 @@ public final class MetadataState {
         return nodes.featureLevel();
     }
 
-    /// Whether the cluster has got so far as to decide by that rule.
+    /// Whether the cluster's feature level includes this feature.
     public boolean has(Feature feature) {
         return feature.isIn(featureLevel());
     }
@@ -140,7 +140,7 @@ public final class MetadataState {
         return nextProducerId;
     }
 
-    /// Who may do what.
+    /// Returns the users, tokens, roles, rules and quotas.
     public AccessImage access() {
         return access;
     }
@@ -177,7 +177,7 @@ public final class MetadataState {
         return image != null && isServing(broker) && !image.isCordoned();
     }
 
-    /// Whether a broker is in service and stays so. It gets leaderships before others.
+    /// Whether a broker is registered, unfenced and not draining. Elections prefer such brokers.
     boolean isServing(BrokerId broker) {
         var image = brokers().get(broker);
         return image != null && !image.fenced() && !image.draining();
@@ -189,8 +189,7 @@ public final class MetadataState {
         return image != null && !image.fenced();
     }
 
-    /// The state after one event. It depends on nothing but the two, so whoever follows the events has the
-    /// state.
+    /// Returns the state after one event. This is a pure function, so any node can rebuild the state from the events.
     public MetadataState evolve(MetadataEvent event) {
         return switch (event) {
             case MetadataEvent.TopicCreated(var topic) ->
@@ -289,8 +288,7 @@ public final class MetadataState {
         return new MetadataState(index, nodes, changed, nextProducerId, access, requests);
     }
 
-    /// The state after the log entry at `at`, which led to `events`, for those who follow the metadata from
-    /// outside of the quorum.
+    /// Applies the `events` of the log entry at index `at`. Nodes outside the quorum follow the metadata this way.
     public MetadataState followed(long at, List<MetadataEvent> events) {
         var followed = advancedTo(at);
         for (var event : events) {
@@ -299,18 +297,18 @@ public final class MetadataState {
         return followed;
     }
 
-    /// What followers need of this state: everything but the answers that are kept for retries.
+    /// Returns this state without the cached replies, which nodes outside the quorum do not need.
     public MetadataState withoutRequests() {
         return new MetadataState(index, nodes, topics, nextProducerId, access, RequestLog.EMPTY);
     }
 
-    /// This state with the log at `at`: answers out of the window are forgotten.
+    /// Advances the index to `at`, and drops the cached replies that fall out of the window.
     MetadataState advancedTo(long at) {
         Invariant.check(at > index, "M2: index %s after %s", at, index);
         return new MetadataState(at, nodes, topics, nextProducerId, access, requests.expiredAt(at));
     }
 
-    /// This state with the answer to the command at [#index] kept for retries.
+    /// Caches the reply to the command at [#index] for retries.
     MetadataState answered(MetadataCommand command, MetadataReply reply) {
         var subject =
                 has(Feature.REQUESTS_ARE_TOLD_APART) ? OptionalInt.of(RequestSubject.of(command)) : OptionalInt.empty();

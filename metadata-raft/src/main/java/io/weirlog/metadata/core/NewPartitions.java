@@ -9,9 +9,9 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 
-/// Partitions that are to be made: their replicas are checked if somebody chose them, and placed if not.
+/// A range of partitions to create. Explicit replica assignments are validated; otherwise replicas are placed here.
 ///
-/// @param first the number of the first of them
+/// @param first the number of the first new partition
 /// @param replicas of each, preferred leader first; empty to have them placed
 record NewPartitions(int first, int count, int replicationFactor, List<List<BrokerId>> replicas) {
 

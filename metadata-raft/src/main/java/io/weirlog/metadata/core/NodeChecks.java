@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// What is checked of every node that makes itself known, broker or controller.
+/// The validation that broker and controller registrations share.
 ///
-/// @param reason of problems with the node's own facts
-/// @param node as people call it, such as "broker 3"
+/// @param reason the reason to report for an invalid endpoint or feature range
+/// @param node the node's name in messages, such as "broker 3"
 record NodeChecks(RejectReason reason, String node, CommandProblems problems) {
     private static final Pattern ENDPOINT_NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 

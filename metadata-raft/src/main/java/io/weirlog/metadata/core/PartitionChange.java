@@ -24,16 +24,17 @@ import java.util.function.Predicate;
 ///
 /// With [Feature#ELECTIONS_COMPARE_LOGS] the active controller decides the third case if there are several replicas.
 ///
-/// Complete replicas hold all that was acknowledged: those in sync and those eligible. While the in-sync set is
-/// at least the configured minimum, nobody else is eligible; below it nothing more is acknowledged to those
-/// that wait for all, so every complete replica outside the set stays eligible (R11, KIP-966).
+/// A replica is *complete* if it holds all acknowledged records, that is, if it is in sync or eligible. While the
+/// in-sync set has at least the configured minimum size, no other replica is eligible. Below that size no acks=all
+/// write is acknowledged, so every complete replica outside the set stays eligible (R11, KIP-966).
 ///
-/// A reassignment is through as soon as all of its targets are in sync (KIP-455): the other replicas are let go in
-/// the same change, and if the leader is one of them, a target leads.
+/// A reassignment completes as soon as all its targets are in sync (KIP-455). The same change removes the other
+/// replicas, and elects a target if the leader is among those removed.
 ///
-/// With every replica that is let go a new leader epoch begins, even if the leader goes on. That replica drops its log
-/// when it hears of it, which may be after it has been added again and its acknowledgements have brought it into the
-/// in-sync set. Acknowledgements count for one leader epoch, and whoever follows in the new one has heard (R2, R8).
+/// Removing a replica starts a new leader epoch, even if the leader stays. The replica deletes its log when it learns
+/// of the removal. By then it could have been added again, and its acknowledgements could have brought it into the
+/// in-sync set. The new epoch prevents that: acknowledgements are valid for one leader epoch only, and a follower in
+/// the new epoch has already seen the removal (R2, R8).
 final class PartitionChange {
     private final MetadataState state;
     private final TopicImage topic;
@@ -42,13 +43,13 @@ final class PartitionChange {
     private final Losses losses;
     private final Optional<BrokerId> candidate;
 
-    /// Where the replicas are.
+    /// A partition's replicas and its reassignment in progress, if any.
     private record Layout(List<BrokerId> replicas, Optional<Reassignment> reassignment) {
         static Layout of(PartitionImage partition) {
             return new Layout(partition.replicas(), partition.reassignment());
         }
 
-        /// A move to where the replicas are already is none.
+        /// Treats a reassignment whose target equals the original replicas as no reassignment.
         static Layout of(Reassignment reassignment) {
             return reassignment.original().equals(reassignment.target())
                     ? new Layout(reassignment.target(), Optional.empty())
@@ -76,9 +77,9 @@ final class PartitionChange {
         this(state, topic, reason, losses, Optional.empty());
     }
 
-    /// An election at any price.
+    /// Creates a change that elects a leader even if acknowledged records are lost.
     ///
-    /// @param candidate who leads if nobody holds all that was acknowledged; empty: any replica that is there
+    /// @param candidate the replica to elect if no complete one is live; empty to elect any live replica
     static PartitionChange uncleanElection(MetadataState state, TopicImage topic, Optional<BrokerId> candidate) {
         return new PartitionChange(state, topic, ElectionReason.UNCLEAN, Losses.NONE, candidate);
     }
@@ -93,17 +94,17 @@ final class PartitionChange {
         this.candidate = candidate;
     }
 
-    /// The partition's change as `state` now is; empty if nothing changes.
+    /// Returns the change that the partition needs in `state`, or empty if it needs none.
     Optional<MetadataEvent.PartitionChanged> of(PartitionImage before) {
         return of(before, before.inSyncReplicas());
     }
 
-    /// The same with `wanted` as the in-sync set asked for: replicas of the partition.
+    /// Returns the change for the requested in-sync set `wanted`, which must consist of the partition's replicas.
     Optional<MetadataEvent.PartitionChanged> of(PartitionImage before, List<BrokerId> wanted) {
         return of(before, Layout.of(before), wanted);
     }
 
-    /// The same with the replicas of a reassignment that begins, changes or is called off.
+    /// Returns the change for a reassignment that starts, gets a new target or is cancelled.
     Optional<MetadataEvent.PartitionChanged> of(PartitionImage before, Reassignment reassignment) {
         return of(before, Layout.of(reassignment), before.inSyncReplicas());
     }
@@ -144,7 +145,8 @@ final class PartitionChange {
         return Optional.of(new MetadataEvent.PartitionChanged(topic.id(), topic.name(), image, election));
     }
 
-    /// Every later controller needs these to tell a power failure from lost disks.
+    /// Returns the formerly complete replicas that have lost only unsynced records. Later controllers need them to
+    /// distinguish a power failure from lost disks.
     private List<BrokerId> lostPower(PartitionImage before, Layout layout, Result after) {
         if (after.leader().isPresent() || !state.has(Feature.ELECTIONS_COMPARE_LOGS)) {
             return List.of();
@@ -160,7 +162,8 @@ final class PartitionChange {
         });
     }
 
-    /// An only replica is elected whatever it has lost, and a replica that is being added may have more.
+    /// Treats the election of a sole replica as possibly lossy: it is elected whatever it has lost, and a replica that
+    /// is being added may have more records.
     private Optional<LeaderEpoch> cleanSince(PartitionImage before, boolean clean, boolean elected) {
         if (!state.has(Feature.UNCLEAN_ELECTIONS_ARE_RECORDED)) {
             return Optional.empty();
@@ -202,8 +205,8 @@ final class PartitionChange {
         return new Result(inSync, eligible, leader, true);
     }
 
-    /// A replica that is still being added may have no record at all: only who asks for a leader at any price gets
-    /// that one.
+    /// A replica that is still being added may be empty, so only an explicitly requested unclean election can choose
+    /// it.
     private Optional<BrokerId> chooseUnclean(Layout layout) {
         if (candidate.isPresent()) {
             return candidate.filter(layout.replicas()::contains).filter(state::isLive);
@@ -227,7 +230,7 @@ final class PartitionChange {
         return rules.sound(state, before, known, losses);
     }
 
-    /// A replica that joins is complete too: its leader says so, who knows.
+    /// A joining replica counts as complete, because its leader has verified that it has caught up.
     private static boolean mayStay(PartitionImage before, BrokerId replica, List<BrokerId> complete) {
         return complete.contains(replica) || !before.inSyncReplicas().contains(replica);
     }

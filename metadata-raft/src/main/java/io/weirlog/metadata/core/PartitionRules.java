@@ -10,27 +10,27 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/// What happens to partitions when brokers come and go.
+/// Updates partitions when brokers are fenced, unfenced, drained or restarted.
 final class PartitionRules {
     private PartitionRules() {}
 
-    /// The changes to the partitions of `broker` once its own change of standing is part of `state`.
+    /// Returns the changes to the partitions of `broker`. `state` must already include the change of the broker.
     static List<MetadataEvent> afterChange(MetadataState state, BrokerId broker, ElectionReason reason) {
         return changes(state, Set.of(broker), reason, _ -> Losses.NONE);
     }
 
-    /// The changes to the partitions of these brokers once all of them are out of service in `state`.
+    /// Returns the changes to the partitions of these brokers, which must already be fenced in `state`.
     static List<MetadataEvent> afterLossOf(MetadataState state, Set<BrokerId> brokers) {
         return changes(state, brokers, ElectionReason.LEADER_GONE, _ -> Losses.NONE);
     }
 
-    /// The changes to the partitions of `broker` once the registration of its new life is part of `state`.
+    /// Returns the changes to the partitions of a restarted `broker`. `state` must already include its new
+    /// registration.
     ///
-    /// Where it led it needs a new leader epoch even if it leads again: its former life may have handed out records
-    /// of the old epoch that it no longer has (R1). Where it may also have lost what it had acknowledged
-    /// ([PreviousShutdown]), it leaves every in-sync and eligible set of which another can lead (R10). If its disks
-    /// were wiped it leaves them all: nobody leads then where it was the last, unless somebody asks for an unclean
-    /// election.
+    /// Partitions that it led get a new leader epoch even if it leads again, because it may have served records of the
+    /// old epoch that it no longer has (R1). If it may also have lost acknowledged records ([PreviousShutdown]), it
+    /// leaves every in-sync and eligible set in which another replica can lead (R10). If its disks were wiped, it
+    /// leaves all of them. Partitions whose last complete replica it was then need an unclean election.
     static List<MetadataEvent> afterNewLife(
             MetadataState state, BrokerId broker, Function<TopicPartition, PreviousShutdown> ends) {
         return changes(state, Set.of(broker), ElectionReason.NEW_LIFE, id -> Losses.ofNewLife(broker, ends.apply(id)));

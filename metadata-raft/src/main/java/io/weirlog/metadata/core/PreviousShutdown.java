@@ -5,14 +5,14 @@ import io.weirlog.metadata.image.BrokerImage;
 
 /// The way a broker's previous run ended. It determines what the broker's replicas may have lost (R10).
 public enum PreviousShutdown {
-    /// Nothing that was written is gone: everything was flushed, or the machine went on and kept what was not.
+    /// No writes were lost: the broker flushed everything, or the page cache survived because there was no reboot.
     CLEAN,
-    /// What had not been synced may be gone.
+    /// Unsynced writes may be lost.
     UNCLEAN,
-    /// Some of the directories it had its logs in are gone, or are older copies. [DirectoryRules] knows which logs
-    /// those had.
+    /// Some of the broker's data directories are missing or are older copies. [DirectoryRules] determines which logs
+    /// are affected.
     PARTLY_WIPED,
-    /// None of the directories it had its logs in is there any more.
+    /// All of the broker's previous data directories are missing.
     WIPED;
 
     public static PreviousShutdown of(MetadataState state, BrokerImage former, RegisterBroker next) {
@@ -20,14 +20,14 @@ public enum PreviousShutdown {
         if (!before.isEmpty() && before.stream().noneMatch(next.directories()::contains)) {
             return WIPED;
         }
-        // A disk that is not there any more took what was on it along, however clean the stop was.
+        // The logs on a missing disk are lost even after a clean shutdown.
         if (!next.directories().containsAll(before)) {
             return state.has(Feature.SYNCED_REPLICAS_SURVIVE_CRASHES) ? PARTLY_WIPED : UNCLEAN;
         }
         return GenerationRules.hasOlderCopy(state, next) ? PARTLY_WIPED : ofProcess(state, former, next);
     }
 
-    /// For the logs in a directory that is as the previous run left it.
+    /// Classifies the shutdown for logs whose directory is as the previous run left it.
     static PreviousShutdown ofProcess(MetadataState state, BrokerImage former, RegisterBroker next) {
         boolean stoppedCleanly =
                 next.cleanlyStopped().filter(former.epoch()::equals).isPresent();

@@ -1,11 +1,10 @@
 package io.weirlog.metadata.core;
 
-/// Text of a stranger, made safe to show.
+/// Sanitizes untrusted text for display.
 final class Printable {
     private Printable() {}
 
-    /// `text` with `?` for control characters and half characters: neither must reach a terminal, a log or an
-    /// encoder.
+    /// Replaces control characters and unpaired surrogates with `?`. Neither may reach a terminal, a log or an encoder.
     static String text(String text) {
         var safe = new StringBuilder(text.length());
         text.codePoints().forEach(character -> safe.appendCodePoint(isSafe(character) ? character : '?'));

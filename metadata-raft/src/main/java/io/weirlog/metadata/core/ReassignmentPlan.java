@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Where partitions would go: over racks, evenly, and with no more replicas moved than that takes. Only a proposal:
-/// [ReassignmentRules] decides about what is then asked for.
+/// Proposed reassignments that spread replicas evenly over racks and brokers with as few moves as possible. A plan
+/// changes nothing: [ReassignmentRules] validates the moves when they are submitted.
 public sealed interface ReassignmentPlan {
-    /// @param moves of those partitions only that do not stay where they are
+    /// @param moves only for the partitions whose replica list changes
     record Planned(List<Move> moves) implements ReassignmentPlan {
         public Planned {
             moves = List.copyOf(moves);
@@ -28,7 +28,7 @@ public sealed interface ReassignmentPlan {
     /// @param topic its name
     record Move(TopicPartition partition, String topic, List<BrokerId> current, List<BrokerId> target) {}
 
-    /// A topic spread over these brokers and no others.
+    /// Plans to spread a topic over exactly these brokers.
     static ReassignmentPlan spread(MetadataState state, TopicImage topic, List<BrokerId> brokers) {
         var problems = new CommandProblems();
         checkBrokers(state, topic, brokers, problems);
@@ -61,10 +61,11 @@ public sealed interface ReassignmentPlan {
         return new Planned(moves);
     }
 
-    /// All that a broker keeps, elsewhere. What is on its way from it already is left out.
+    /// Plans to move all replicas off a broker. Skips those that a reassignment is already removing.
     ///
-    /// @param growing the topics that get a replica on each broker of a small cluster ([#growth]). Their partitions
-    ///     that are on all brokers lose the replica. That waits for a cordon or stop, or it would grow back
+    /// @param growing selects the topics that get a replica on each broker of a small cluster ([#growth]). If such a
+    ///     partition is on all brokers, the replica is dropped instead of moved. That happens only once the broker is
+    ///     cordoned or stopped, because the replica would otherwise be added again
     static ReassignmentPlan evacuation(MetadataState state, BrokerId evacuated, Predicate<TopicImage> growing) {
         if (!state.brokers().containsKey(evacuated)) {
             return new Refused(RejectReason.BROKER_NOT_FOUND, "there is no broker " + evacuated);
@@ -139,8 +140,8 @@ public sealed interface ReassignmentPlan {
         return moves;
     }
 
-    /// The topic with so many replicas of each partition. Replicas are only added or dropped. Partitions that are
-    /// on their way to that number already are left out.
+    /// Plans to change a topic's replication factor, only by adding or dropping replicas. Skips partitions that are
+    /// already being reassigned to that number of replicas.
     static ReassignmentPlan resize(MetadataState state, TopicImage topic, int replicas) {
         var candidates = candidates(state, broker -> state.acceptsReplicas(broker.id()));
         var partitions = topic.partitions().stream()

@@ -13,13 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/// Partitions move to other replicas (KIP-455). When a move is through, [PartitionChange] says.
+/// Starts, changes and cancels partition reassignments (KIP-455). [PartitionChange] decides when one is complete.
 ///
-/// | asked for                      | replicas become                                   |
+/// | Request                        | New replicas                                      |
 /// |--------------------------------|---------------------------------------------------|
-/// | a target, nothing under way    | those there are, and behind them those to be added |
-/// | a target, a move under way     | the same, from the replicas before that move      |
-/// | to call off the move           | those before it                                   |
+/// | a target, no move in progress  | the current ones, followed by those to be added   |
+/// | a target, a move in progress   | the original ones, followed by those to be added  |
+/// | cancel the move                | the original ones                                 |
 final class ReassignmentRules {
     private ReassignmentRules() {}
 
@@ -118,7 +118,7 @@ final class ReassignmentRules {
                         && !state.history().recovery().excused().contains(replica));
     }
 
-    /// Replicas that joined in a move under way may be the only ones left in sync: they must not be dropped then.
+    /// Replicas that an ongoing reassignment added may be the only ones left in sync, and must then not be dropped.
     private static boolean losesRecords(PartitionImage partition, List<BrokerId> kept) {
         var complete =
                 partition.leader().isPresent() || !partition.inSyncReplicas().isEmpty()

@@ -60,7 +60,7 @@ final class RebalanceRules {
             if (!state.brokers().containsKey(broker)) {
                 return Decision.reject(RejectReason.BROKER_NOT_FOUND, "there is no broker " + broker);
             }
-            // A dead broker that balance.auto empties is welcome again when it returns.
+            // An automatic rebalance sets no cordon, so that a dead broker can get replicas again when it returns.
             if (!goal.isAutomatic()) {
                 batch.add(CordonRules.alter(
                         batch.state(), new MetadataCommand.AlterCordon(id, broker, CordonAction.CORDON, List.of())));

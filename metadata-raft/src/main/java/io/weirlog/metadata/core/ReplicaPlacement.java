@@ -9,17 +9,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 
-/// Places the replicas of a topic's new partitions: over racks first, then evenly, within the topic before the
-/// cluster.
+/// Places the replicas of a topic's new partitions. The priorities are rack diversity, then balance within the topic,
+/// then balance across the cluster.
 ///
-/// First each partition gets as its preferred leader the broker that leads least. Then each gets its further
-/// replicas, one by one: from the rack that holds fewest of the partition's replicas so far the broker that
-/// holds least, counting all it is going to lead. Ties go to the next broker after the leader, one further in
-/// each round over the brokers, so that the partitions led by one broker have their other replicas on many: if
-/// it fails, many take over.
+/// First each partition gets the broker with the fewest leaderships as its preferred leader. Then followers are added
+/// one by one: the least loaded broker, counting the leaders just placed, in the rack with the fewest replicas of that
+/// partition. Ties go to the next broker after the leader, shifted by one in each round over the brokers. This spreads
+/// the followers of one broker's partitions, so many brokers share its load if it fails.
 final class ReplicaPlacement {
-    /// @param here what the broker already has of the topic
-    /// @param load what is on it altogether
+    /// @param here the broker's existing load from this topic
+    /// @param load the broker's load from all topics
     record Candidate(BrokerId id, Optional<String> rack, BrokerLoad here, BrokerLoad load) {}
 
     private final List<Candidate> candidates;
@@ -97,7 +96,8 @@ final class ReplicaPlacement {
         int compare(int candidate, int other);
     }
 
-    /// The least candidate not chosen yet; the first from `start` on, around the ring, of several.
+    /// Returns the smallest candidate by `order` that is not chosen yet. Ties go to the first from `start`, wrapping
+    /// around.
     private int best(Order order, int start) {
         int count = candidates.size();
         int best = count;

@@ -14,14 +14,15 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Partitions that exist, on their way to the brokers that are to hold them. Every replica moved is a copy of all its
-/// records over the network, so each step moves as few as it can:
+/// Redistributes the replicas of existing partitions over candidate brokers. Moving a replica copies all its records
+/// over the network, so each step moves as few as it can:
 ///
-/// 1. A replica on a broker that is no candidate goes to one that is: in the rack that has fewest of the partition,
-///    the one that holds least.
-/// 2. While one candidate holds two replicas more than another, one of them moves there, unless racks stand against it.
-/// 3. While one leads two more than another in the same partition, the two change places in its order. That copies
-///    nothing.
+/// 1. A replica on a broker that is not a candidate moves to the least loaded candidate in the rack with the fewest
+///    replicas of that partition.
+/// 2. While one candidate holds at least two replicas more than another, a replica moves between them, unless that
+///    reduces rack diversity.
+/// 3. While a partition's preferred leader leads at least two partitions more than one of its followers, the two swap
+///    places in the replica list. That copies no data.
 final class ReplicaSpread {
     /// @param load replicas of all partitions of the cluster
     record Candidate(BrokerId id, int load) {}
@@ -33,7 +34,7 @@ final class ReplicaSpread {
     private final Map<BrokerId, Integer> gains = new HashMap<>();
     private final List<List<BrokerId>> partitions = new ArrayList<>();
 
-    /// @param candidates in a fixed order, that of ties
+    /// @param candidates in a fixed order, which breaks ties
     /// @param racks of any broker
     ReplicaSpread(List<Candidate> candidates, Function<BrokerId, Optional<String>> racks) {
         this.candidates = candidates;
@@ -121,14 +122,14 @@ final class ReplicaSpread {
 
     void balance() {
         while (moveOne()) {
-            // Each step brings two brokers closer to each other, so it ends.
+            // The loop terminates because each move narrows the gap between two brokers' replica counts.
         }
         balanceLeaders();
     }
 
     private void balanceLeaders() {
         while (swapOne()) {
-            // Each step brings two brokers closer to each other, so it ends.
+            // The loop terminates because each swap narrows the gap between two brokers' leader counts.
         }
     }
 
@@ -187,7 +188,7 @@ final class ReplicaSpread {
         return holds.getOrDefault(broker, 0);
     }
 
-    /// How many replicas other than the one at `replaced` are in the broker's rack. A broker without one is alone.
+    /// Counts the replicas in the broker's rack, except the one at `replaced`. Returns 0 for a broker without a rack.
     private long sameRack(List<BrokerId> replicas, int replaced, BrokerId broker) {
         var rack = racks.apply(broker);
         if (rack.isEmpty()) {

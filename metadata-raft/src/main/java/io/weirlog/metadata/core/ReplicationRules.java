@@ -6,7 +6,7 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 
-/// What a topic's configs say about its in-sync sets and elections.
+/// The topic configs that govern in-sync sets and elections.
 ///
 /// @param minInSync as configured; a partition with fewer replicas needs all of them
 /// @param unclean whether a replica that may lack acknowledged records may lead when no other can (R12)
@@ -22,8 +22,8 @@ record ReplicationRules(int minInSync, boolean unclean, boolean survivesCrash, b
                 state.has(Feature.SYNCED_REPLICAS_SURVIVE_CRASHES));
     }
 
-    /// How many in-sync replicas a partition needs to acknowledge records that wait for all. A reassignment
-    /// that adds replicas does not raise it before they are in sync.
+    /// Returns how many in-sync replicas a partition needs to acknowledge writes with acks=all. Replicas that a
+    /// reassignment is still adding do not raise it.
     int minInSync(PartitionImage partition) {
         return minInSync(partition.settledReplicas().size());
     }
@@ -34,7 +34,7 @@ record ReplicationRules(int minInSync, boolean unclean, boolean survivesCrash, b
 
     /// The replicas among `known` that are certain to hold all that was acknowledged.
     ///
-    /// @param known were certain before the losses
+    /// @param known the replicas that were complete before the losses
     List<BrokerId> sound(MetadataState state, PartitionImage partition, List<BrokerId> known, Losses losses) {
         boolean single = partition.settledReplicas().size() == 1;
         var sound = known.stream()
@@ -43,7 +43,7 @@ record ReplicationRules(int minInSync, boolean unclean, boolean survivesCrash, b
                         (synced && survivesCrash) || !losses.doubtful().contains(replica))
                 .toList();
         if (synced) {
-            // There is no other whose records could be kept.
+            // A sole replica stays complete, because no other replica has records to preserve.
             return single && sound.isEmpty() ? known : sound;
         }
         return (survivesCrash || single) && sound.stream().noneMatch(state::isLive) ? known : sound;

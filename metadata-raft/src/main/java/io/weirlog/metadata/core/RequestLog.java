@@ -20,7 +20,7 @@ public final class RequestLog {
     /// @param subject what the request was about ([RequestSubject]); empty if it was answered before
     ///     [Feature#REQUESTS_ARE_TOLD_APART]
     public record Answer(RequestId requestId, long index, MetadataReply reply, OptionalInt subject) {
-        /// The answer to `command`, which came under the same id: an error if that is another request.
+        /// Returns the cached reply, or a rejection if `command` reuses the id for a different request.
         MetadataReply to(MetadataCommand command) {
             return subject.isEmpty() || subject.getAsInt() == RequestSubject.of(command)
                     ? reply

@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Tells whether two commands can be the same request, made twice. Each time its proposer may have put other ids,
-/// epochs and defaults into it, so it goes by what only the client chooses: what is to be done, and to whom.
+/// Fingerprints a command, to distinguish a retry from a reused request id. The proposer may fill in different ids,
+/// epochs and defaults on each attempt, so the fingerprint covers only the operation and target that the client chose.
 final class RequestSubject {
     private RequestSubject() {}
 
-    /// The same on all voters: it is a part of their state, so another text for a command needs another feature
-    /// level. Different requests may have the same subject, rarely.
+    /// Returns the fingerprint. It is part of the replicated state, so changing a command's text needs a new feature
+    /// level. Collisions are possible but rare.
     static int of(MetadataCommand command) {
         return text(command).hashCode();
     }
@@ -78,7 +78,7 @@ final class RequestSubject {
         };
     }
 
-    /// Without credentials: a client that tries again may have made them anew.
+    /// Omits credentials, because a retrying client may have generated new ones.
     private static String text(AccessRequest request) {
         return switch (request) {
             case AccessRequest.AlterUser alter -> "alter user " + alter.user();
@@ -151,7 +151,7 @@ final class RequestSubject {
                 .orElse("of any");
     }
 
-    /// Without values: a broker sets a config that the client deletes to its own default, if it has one.
+    /// Omits values, because a broker sets a config that the client deletes to its own default, if it has one.
     private static SortedSet<String> keys(MetadataCommand.AlterTopicConfigs alter) {
         var keys = new TreeSet<>(alter.delete());
         keys.addAll(alter.set().keySet());

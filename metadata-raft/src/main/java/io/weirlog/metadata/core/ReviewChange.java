@@ -47,7 +47,7 @@ final class ReviewChange {
                         topic.partition(id.partition()).map(partition -> new ReviewChange(state, topic, partition)));
     }
 
-    /// A recovery opens.
+    /// Moves the partition to a later leader epoch, such as when a recovery opens. `forced` also stops the partition.
     PartitionChanged jumped(LeaderEpoch next, long partitionEpochMin, boolean forced) {
         epoch = next;
         if (forced) {
@@ -76,7 +76,7 @@ final class ReviewChange {
             return changed();
         }
         if (!isListed) {
-            // The lost history has moved the partition further, so a move that was under way is obsolete.
+            // The lost history has reassigned the partition since, so a reassignment in progress is obsolete.
             replicas = BrokerLists.plus(replicas, broker);
             reassignment = Optional.empty();
             review = new PartitionReview(

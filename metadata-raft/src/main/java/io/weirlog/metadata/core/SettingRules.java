@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// Stores the run-time values of node keys. The rules bound their size and leave their meaning to the nodes, so that
 /// voters of all versions decide alike. Removing values is never refused.
 public final class SettingRules {
-    /// Of a key or a value.
+    /// The maximum length of a key or a value.
     public static final int TEXT_CHARS_MAX = 300;
 
     static final int BYTES_MAX = 1 << 20;

@@ -7,11 +7,11 @@ import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Whether a broker can be stopped now, and what stands against it. Other brokers that are draining count as
-/// stopped: of two that are asked about in turn and then both stopped, the second is told the truth.
+/// The partitions that stopping a broker now would harm. Other draining brokers count as stopped, so the result is also
+/// correct for the second of two brokers that are stopped together.
 ///
-/// @param unavailable the partitions that nobody could lead
-/// @param underMinInSync the other partitions that could not acknowledge records to those that wait for all
+/// @param unavailable the partitions that would have no leader
+/// @param underMinInSync the other partitions that could no longer acknowledge writes with acks=all
 public record StopCheck(List<TopicPartition> unavailable, List<TopicPartition> underMinInSync) {
     public StopCheck {
         unavailable = List.copyOf(unavailable);
@@ -22,7 +22,7 @@ public record StopCheck(List<TopicPartition> unavailable, List<TopicPartition> u
         return unavailable.isEmpty() && underMinInSync.isEmpty();
     }
 
-    /// Partitions in the order of their topics' names. Nothing stands against a broker that is out of service.
+    /// Lists the affected partitions, ordered by topic name. A fenced or unknown broker is always safe to stop.
     public static StopCheck of(MetadataState state, BrokerId broker) {
         var unavailable = new ArrayList<TopicPartition>();
         var underMinInSync = new ArrayList<TopicPartition>();
@@ -45,7 +45,7 @@ public record StopCheck(List<TopicPartition> unavailable, List<TopicPartition> u
         return new StopCheck(unavailable, underMinInSync);
     }
 
-    /// How many in-sync replicas the partition needs to acknowledge records to those that wait for all.
+    /// Returns how many in-sync replicas the partition needs to acknowledge writes with acks=all.
     public static int minInSync(MetadataState state, TopicImage topic, PartitionImage partition) {
         return ReplicationRules.of(state, topic).minInSync(partition);
     }

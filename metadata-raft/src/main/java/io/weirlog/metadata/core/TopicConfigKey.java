@@ -5,7 +5,8 @@ import io.weirlog.metadata.image.FeatureRange;
 /// One config of a topic.
 ///
 /// @param description one sentence for people
-/// @param since the feature level that brought it: below, no topic has it. Its default must mean what was so before
+/// @param since the feature level that introduced the config; no topic has it at a lower level. Its default must
+///     preserve the earlier behaviour
 public record TopicConfigKey(String name, TopicConfigType type, String defaultValue, String description, int since) {
     /// A config of the first feature level.
     TopicConfigKey(String name, TopicConfigType type, String defaultValue, String description) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// The legal values of a config.
 public sealed interface TopicConfigType {
-    /// What is wrong with `value`, to be read after the config's name; empty if it is legal.
+    /// Returns why `value` is invalid, phrased to follow the config's name, or empty if it is valid.
     Optional<String> problem(String value);
 
     /// The legal values in words, such as "true or false".

@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The one table of topic configs. Names, meanings and defaults are Kafka's where the thing is Kafka's.
+/// Defines all topic configs. Those that Kafka also has use Kafka's names, meanings and defaults.
 public final class TopicConfigs {
     public static final String CLEANUP_POLICY = "cleanup.policy";
     public static final String COMPRESSION_TYPE = "compression.type";
@@ -237,12 +237,13 @@ public final class TopicConfigs {
         return KEYS.containsKey(name) && (name.startsWith("remote.") || name.startsWith("local.retention."));
     }
 
-    /// All that is wrong with `configs`, in the order of the names; unknown names with the nearest known one.
+    /// Returns all validation errors of `configs`, ordered by name. An unknown name gets the nearest known one as a
+    /// hint.
     public static List<String> problems(Map<String, String> configs) {
         return problems(configs, FeatureRange.SUPPORTED.max());
     }
 
-    /// The same in a cluster that works at `featureLevel`: it knows only what that level has.
+    /// Returns the validation errors at `featureLevel`. Configs of higher levels count as unknown.
     static List<String> problems(Map<String, String> configs, int featureLevel) {
         var problems = new ArrayList<String>();
         new TreeMap<>(configs)
@@ -250,8 +251,7 @@ public final class TopicConfigs {
         return problems;
     }
 
-    /// The configs of a topic with those that were set explicitly. The values have been checked when they were
-    /// set.
+    /// Combines a topic's explicit configs with the defaults. The values were validated when they were set.
     public static EffectiveConfigs effective(Map<String, String> explicit) {
         return new EffectiveConfigs(explicit);
     }
@@ -269,7 +269,7 @@ public final class TopicConfigs {
                         .map(problem -> name + ": " + problem));
     }
 
-    /// What to say of a name that no config of that feature level has; empty for the others.
+    /// Returns an error message if no config has this name at that feature level, and otherwise empty.
     public static Optional<String> unknown(String name, int featureLevel) {
         var known = KEYS.values().stream()
                 .filter(key -> key.since() <= featureLevel)

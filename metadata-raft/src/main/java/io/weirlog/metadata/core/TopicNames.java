@@ -2,11 +2,11 @@ package io.weirlog.metadata.core;
 
 import java.util.Optional;
 
-/// What a topic may be called: Kafka's rules, since the names become directory names and parts of metric names.
+/// Validates topic names by Kafka's rules, because they become directory names and parts of metric names.
 public final class TopicNames {
     private TopicNames() {}
 
-    /// What is wrong with `name`; empty if it is legal.
+    /// Returns why `name` is invalid, or empty if it is valid.
     public static Optional<String> problem(String name) {
         if (name.isEmpty()) {
             return Optional.of("a topic name must not be empty");
@@ -25,7 +25,7 @@ public final class TopicNames {
         return Optional.empty();
     }
 
-    /// Equal for names that the first version took for the same in metrics.
+    /// Returns a key that is equal for names that collided in the first version's metrics.
     static String collisionKey(String name) {
         return name.replace('.', '_');
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-/// Topics come, grow and go.
+/// Creates and deletes topics, and adds partitions to them.
 final class TopicRules {
     private TopicRules() {}
 
@@ -74,7 +74,7 @@ final class TopicRules {
                 .orElseGet(() -> notFound(ref));
     }
 
-    /// Records keep their partitions, so a topic only grows.
+    /// Adds partitions. The count cannot shrink, because records never move between partitions.
     static Decision grow(MetadataState state, CreatePartitions command) {
         var found = state.topics().find(command.topic());
         if (found.isEmpty()) {

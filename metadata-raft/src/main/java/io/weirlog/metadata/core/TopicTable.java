@@ -26,7 +26,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
-/// All topics, to be found by id, by name, and by what metrics make of the name. Immutable.
+/// An immutable table of all topics, indexed by id, by name, and by the name's collision key.
 public final class TopicTable {
     static final TopicTable EMPTY = new TopicTable(
             HashTreePMap.empty(),
@@ -77,8 +77,8 @@ public final class TopicTable {
         };
     }
 
-    /// The name of the topic that `name` equals but for '.' and '_'. True only below the level that brought
-    /// [Feature#NAMES_DIFFER_BY_A_DOT].
+    /// Returns the name of the topic that differs from `name` at most in '.' and '_'. The result is valid only below
+    /// the level of [Feature#NAMES_DIFFER_BY_A_DOT].
     Optional<String> collision(String name) {
         return Optional.ofNullable(namesByCollisionKey.get(TopicNames.collisionKey(name)));
     }
@@ -121,7 +121,7 @@ public final class TopicTable {
 
     public long partitionCount(CapacitySubject.Topics subject) {
         if (subject.prefix().isEmpty()) {
-            // Each new topic asks this. A request for a thousand must not visit all others a thousand times.
+            // This runs for each new topic. Avoid a scan of all topics, which would make bulk creation quadratic.
             return partitionCount - partitionsOf(ReservedTopics.ALL.stream().flatMap(name -> byName(name).stream()));
         }
         return partitionsOf(of(subject));

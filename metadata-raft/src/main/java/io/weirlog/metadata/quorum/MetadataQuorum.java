@@ -33,7 +33,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's membership in the metadata quorum: the folder, the Raft server, and what the node needs of them.
+/// This node's member of the metadata quorum. It owns the metadata directory, the Raft server, the feed and the client.
 public final class MetadataQuorum implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataQuorum.class);
 
@@ -64,9 +64,9 @@ public final class MetadataQuorum implements AutoCloseable {
         this.client = new ProposingClient(node::submit, config.tuning().proposalTimeout(), executor);
     }
 
-    /// Joins the quorum, with what was kept in the folder. It is of use once it is ready: [#awaitReady].
+    /// Starts this member from the state in its directory. Call [#awaitReady] before using it.
     ///
-    /// @param registry where to tell how the quorum is doing
+    /// @param registry receives the quorum's metrics
     public static MetadataQuorum start(QuorumConfig config, MeterRegistry registry) throws QuorumStartException {
         return start(config, registry, _ -> false);
     }
@@ -77,17 +77,17 @@ public final class MetadataQuorum implements AutoCloseable {
         return new MetadataQuorum(config, registry, isApart);
     }
 
-    /// Joins the quorum without telling any meters.
+    /// Starts this member without reporting metrics.
     public static MetadataQuorum start(QuorumConfig config) throws QuorumStartException {
         return start(config, new CompositeMeterRegistry());
     }
 
-    /// What the quorum's folder holds, without opening it.
+    /// Returns the state that an earlier run left in the directory, without opening it.
     public static PreviousVoterState formerState(Path directory) throws IOException {
         return QuorumDirectory.formerState(directory);
     }
 
-    /// Whose folder it is, without opening it; empty if it does not say.
+    /// Returns the id of the node that owns the directory, without opening it. Empty if no owner is recorded.
     public static Optional<BrokerId> formerVoter(Path directory) throws IOException {
         return QuorumDirectory.formerVoter(directory);
     }
@@ -111,15 +111,15 @@ public final class MetadataQuorum implements AutoCloseable {
         return node.submit(command);
     }
 
-    /// Up to which the metadata are: everything that anybody was told of before the call is applied here. Fails if
-    /// this member is not the active one, or was replaced without knowing it. Completes on a thread that must not
-    /// be blocked.
+    /// Returns a metadata index for linearizable reads: every change acknowledged before the call is applied here.
+    /// Fails if this member is not the active one, even if it has not noticed that yet. Completes on a thread that must
+    /// not be blocked.
     public CompletableFuture<Long> newestIndex() {
         return node.newestIndex();
     }
 
-    /// What this member has applied. Nothing is published any more once it was removed: then somebody else may go on
-    /// with it.
+    /// Returns the feed of the changes that this member applies. A removed member stops publishing, and another source
+    /// may then continue the feed.
     public LocalFeed feed() {
         return feed;
     }
@@ -141,7 +141,7 @@ public final class MetadataQuorum implements AutoCloseable {
         return status.subscribe(listener);
     }
 
-    /// The voters as this node knows them; how far each of them is only the active controller knows.
+    /// Returns this node's view of the voters. Only the active controller knows their replication progress.
     public QuorumDescription describe() {
         return node.describe();
     }
@@ -178,22 +178,21 @@ public final class MetadataQuorum implements AutoCloseable {
         };
     }
 
-    /// Lets a node vote that was started to join and waits. Returns once it has caught up and votes, or at once
-    /// if it does already. To be asked of the active controller.
+    /// Adds a node that is waiting to join as a voter. Completes once it has caught up and votes, or at once if it is
+    /// already a voter. Call this on the active controller.
     ///
     /// @param endpoint where the others reach it; it keeps this address for as long as it votes
     public CompletableFuture<MembershipResult> addVoter(BrokerId id, Endpoint endpoint) {
         return changes.add(id, endpoint);
     }
 
-    /// Takes the vote of a node, which may be gone for good. A living one stops taking part by itself. Asked to
-    /// remove itself, the active controller first hands over, and answers who is active now.
+    /// Removes a voter, which need not be running. A running one leaves the quorum by itself. If the active controller
+    /// is asked to remove itself, it hands over leadership and replies with the new active controller.
     public CompletableFuture<MembershipResult> removeVoter(BrokerId id) {
         return changes.remove(id);
     }
 
-    /// Completes with the cause if this member stops by itself. The node should then stop too: it will hear no
-    /// more news.
+    /// Completes with the cause if this member fails. The node should then stop, because it gets no more metadata.
     public CompletableFuture<Throwable> failure() {
         return status.failure().copy();
     }
