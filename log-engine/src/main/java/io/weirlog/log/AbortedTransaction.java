@@ -4,6 +4,6 @@ package io.weirlog.log;
 /// batches of these offsets.
 ///
 /// @param firstOffset where it began
-/// @param lastOffset that of its marker
-/// @param lastStableOffset the first offset that was not decided once the marker was in the log
+/// @param lastOffset the offset of its abort marker
+/// @param lastStableOffset the last stable offset just after the marker was appended
 public record AbortedTransaction(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {}

@@ -7,8 +7,8 @@ public sealed interface BatchCheckResult {
     /// The batch may be appended.
     ///
     /// @param offsetCount the number of offsets it takes: one for each record, unless the batch was imported
-    /// @param maxTimestampMillis the latest time of its records; −1 if none has one. Where a header
-    ///     states another one, as some encoders do, it has to be corrected: retention and lookups go by it
+    /// @param maxTimestampMillis the largest record timestamp; −1 if there is none. Some encoders put another value in
+    ///     the header. The caller must correct it, because retention and lookups rely on it
     record Valid(int offsetCount, long maxTimestampMillis) implements BatchCheckResult {}
 
     /// The batch must not be appended.
@@ -31,7 +31,7 @@ public sealed interface BatchCheckResult {
     enum Reason {
         /// The CRC32C does not match the bytes.
         WRONG_CRC,
-        /// The length field does not match the bytes that came, or these are too few for a header.
+        /// The length field does not match the received bytes, or these are too few for a header.
         WRONG_LENGTH,
         /// The batch is larger than `max.message.bytes`.
         BATCH_TOO_LARGE,
@@ -40,7 +40,7 @@ public sealed interface BatchCheckResult {
         /// A batch format other than magic 2.
         UNSUPPORTED_MAGIC,
         UNKNOWN_COMPRESSION,
-        /// Attributes that nobody has defined, or that only a broker sets.
+        /// The batch has undefined attributes, or ones that only a broker may set.
         WRONG_ATTRIBUTES,
         NO_RECORDS,
         /// The records' offset deltas are not 0, 1, 2 and so on up to the last offset delta. Those of an imported batch

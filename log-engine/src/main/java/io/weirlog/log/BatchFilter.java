@@ -36,7 +36,7 @@ final class BatchFilter {
     private final Transactions transactions;
     private final BatchRewriter rewriter = new BatchRewriter();
     private final BitSet kept = new BitSet();
-    /// Whose transaction has records left, as far as the batches were seen.
+    /// The producers whose current transaction has kept a batch so far.
     private final Set<Long> producersWithRecords = new HashSet<>();
 
     private long segmentEnd;
@@ -46,13 +46,13 @@ final class BatchFilter {
     private long recordsKept;
     private boolean changed;
 
-    /// What a cleaning is limited to.
+    /// The bounds of one cleaning.
     ///
     /// @param logStartOffset records before it are gone for readers
     /// @param mappedEnd one past the last record whose key is in the map; a boundary between batches
     record Bounds(long logStartOffset, long mappedEnd, int decompressedBytesMax) {}
 
-    /// What is known of the producers of a log.
+    /// The producer and transaction state that the filter needs.
     interface Transactions {
         /// Whether the batch is part of a transaction that was aborted.
         boolean isAborted(RecordBatch batch);
@@ -68,7 +68,7 @@ final class BatchFilter {
         this.transactions = transactions;
     }
 
-    /// Says that what follows becomes one segment.
+    /// Starts a new output segment.
     ///
     /// @param endOffset where the next one begins
     void startSegment(long endOffset) {
@@ -95,7 +95,7 @@ final class BatchFilter {
         return recordsKept;
     }
 
-    /// What to write in place of the batch; null for nothing. Valid until the next call.
+    /// Returns the bytes that replace the batch, or null to drop it. They are valid until the next call.
     @Nullable
     ByteBuffer filter(RecordBatch batch) throws MalformedBatchException {
         recordsRead += batch.recordCount();
@@ -185,7 +185,7 @@ final class BatchFilter {
             kept.set(0, Math.max(batch.recordCount(), 0));
             return rewrite(batch, RecordReader.open(batch, bounds.decompressedBytesMax()), true);
         }
-        // The last marker of a producer without records in the log is all that tells its epoch.
+        // If a producer has no records in the log, only its last marker preserves its epoch.
         if (isNeeded(batch)) {
             return whole(batch);
         }

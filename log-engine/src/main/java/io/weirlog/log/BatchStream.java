@@ -11,11 +11,11 @@ import java.nio.file.Path;
 /// Walks over whole batches of segments, one segment after the other, in large reads into one buffer. Every batch is
 /// checked: one that was damaged must not get a new checksum.
 final class BatchStream {
-    /// What the processor's cache holds while it is checked, looked through and copied.
+    /// Small enough to stay in the CPU cache while the batches are validated, filtered and copied.
     private static final int READ_BYTES = 256 << 10;
 
     private final LogView view;
-    /// Outside the heap: the JDK would read there first, and copy.
+    /// A direct buffer, because the JDK reads into a heap buffer through an extra copy.
     private ByteBuffer buffer;
     private SegmentFile file;
     private Path path;
@@ -111,7 +111,7 @@ final class BatchStream {
         return new CorruptLogException(path, at, problem);
     }
 
-    /// Sees to it that so many bytes from the current position on are in the buffer.
+    /// Ensures that the buffer holds `bytes` bytes from the current position.
     private void need(int bytes) throws IOException {
         if (bytes > end - at) {
             throw new CorruptLogException(path, at, "a batch has " + bytes + " bytes, " + (end - at) + " are left");

@@ -3,14 +3,14 @@ package io.weirlog.log;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Spreads bytes over time, for several threads together. Pure but for its memory of what was taken.
+/// Limits the combined byte rate of several threads. It reads no clock and never sleeps.
 public final class ByteThrottle {
     private static final double NANOS_PER_SECOND = 1e9;
-    /// How much may be ahead of the rate: waits that are shorter cost more than they smooth.
+    /// Waits up to this long are skipped, because they cost more than they smooth.
     private static final long AHEAD_NANOS_MAX = 100_000_000;
 
     private final long bytesPerSecondMax;
-    /// When all that was taken so far has been paid for.
+    /// The time at which the rate covers all bytes taken so far.
     private long paidNanos;
 
     public ByteThrottle(long bytesPerSecondMax, long nowNanos) {

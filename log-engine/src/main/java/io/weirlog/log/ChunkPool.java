@@ -4,14 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntFunction;
 
-/// Buffers of 64 KiB that are used again by whoever needs one next, so that an idle log holds none. A thread-local
-/// would do on platform threads, but every virtual thread would bring its own.
+/// A shared pool of 64 KiB buffers, so that an idle log holds none. A thread-local would suit platform threads, but
+/// would allocate a buffer for every virtual thread.
 final class ChunkPool {
     static final int CHUNK_BYTES = 64 * 1024;
 
-    /// On the heap, for what is read.
+    /// Heap buffers, for callers that need an array.
     static final ChunkPool HEAP = new ChunkPool(ByteBuffer::allocate);
-    /// Off the heap, for what is written: the JDK would copy it there.
+    /// Direct buffers, which save the JDK a copy in file I/O.
     static final ChunkPool DIRECT = new ChunkPool(ByteBuffer::allocateDirect);
 
     private static final int SLOTS = 64;

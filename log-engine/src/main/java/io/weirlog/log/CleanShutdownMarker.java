@@ -23,9 +23,9 @@ import java.util.Optional;
 /// <segments>   how many there are
 /// ```
 ///
-/// That is a file of its own because version 0.1.0 believes only a marker of three lines: with any other it would
-/// read the last segment of each log when somebody goes back to it. It takes the second file for a left-over, and
-/// deletes it as it opens the log. That file need not be durable: without it nothing is missed.
+/// The count has its own file because version 0.1.0 accepts only a three-line marker. With any other, a downgrade would
+/// scan each log's last segment. That version deletes the second file as a leftover when it opens the log. The file
+/// need not be durable: without it the check is skipped.
 final class CleanShutdownMarker {
     private static final String VERSION = "0";
     private static final int UNKNOWN = 0;
@@ -34,7 +34,7 @@ final class CleanShutdownMarker {
 
     /// Where a log ended.
     record End(long offset, long activeBytes, int segments) {
-        /// Whether the log ended with so many segments, as far as that is known.
+        /// Whether the log had `count` segments at shutdown; true if the number is unknown.
         boolean hadSegments(int count) {
             return segments == UNKNOWN || segments == count;
         }

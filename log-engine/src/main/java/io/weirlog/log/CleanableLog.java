@@ -5,12 +5,12 @@ import java.util.Optional;
 
 /// A log as [LogCleaner] needs it.
 public interface CleanableLog extends OwnerThread {
-    /// For messages.
+    /// Returns the name used in messages.
     String name();
 
     PartitionLog log();
 
-    /// The end of what will never be truncated: at most the high watermark and the last stable offset (C2). Empty
-    /// while that is not known.
+    /// Returns an offset below which nothing is ever truncated: at most the high watermark and the last stable offset
+    /// (C2). Empty while it is unknown.
     Optional<Offset> cleanPointMax();
 }

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A segment that compaction or a repair writes, with its indexes, under names that say that it is not finished.
+/// A segment with its indexes that compaction or a repair is writing under temporary names.
 final class CleanedSegment implements AutoCloseable {
     private static final int WRITE_BYTES = 1 << 20;
 
@@ -19,7 +19,7 @@ final class CleanedSegment implements AutoCloseable {
     private int writtenBytes;
     private long endOffset;
 
-    /// @param bytesMax what it can have at most
+    /// @param bytesMax the segment's expected maximum size, which bounds the write buffer
     CleanedSegment(LogContext context, long baseOffset, long bytesMax) throws IOException {
         this.context = context;
         this.pending = ByteBuffer.allocateDirect((int) Math.min(WRITE_BYTES, bytesMax));
@@ -77,7 +77,7 @@ final class CleanedSegment implements AutoCloseable {
         return writtenBytes + pending.position();
     }
 
-    /// Makes all of it durable.
+    /// Completes the segment and syncs its files.
     ///
     /// @param nextBaseOffset where the segment behind it begins
     void finish(long nextBaseOffset) throws IOException {
@@ -86,11 +86,11 @@ final class CleanedSegment implements AutoCloseable {
         flush();
         segment.complete(writtenBytes, endOffset);
         segment.sync();
-        // The names too, before the one that says that the segment counts.
+        // These names must be durable before the rename that commits the swap.
         context.storage().syncDirectory(context.directory());
     }
 
-    /// Deletes the files of one that is not installed. What remains of them is deleted when the log is opened.
+    /// Deletes the files of a segment that was not installed. Any leftovers are deleted when the log is next opened.
     static void discard(LogContext context, long baseOffset) {
         for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {
             try {

@@ -1,6 +1,6 @@
 package io.weirlog.log;
 
-/// Counts what [CleanerStats] tells. Under the cleaner's lock.
+/// The counters behind [CleanerStats]. Guarded by the cleaner's lock.
 final class CleanerCounters {
     private long cleanings;
     private long failures;

@@ -1,14 +1,14 @@
 package io.weirlog.log;
 
-/// What the cleaner has done since it started, and how things stand.
+/// The cleaner's totals since it started, and its current state.
 ///
-/// @param cleanings that were finished
-/// @param failures that made a log uncleanable for a while
-/// @param bytesRead by finished cleanings, as are those that follow
+/// @param cleanings the number of completed cleanings
+/// @param failures the number of failures, each of which made a log uncleanable for a while
+/// @param bytesRead the bytes read; this and the following totals cover completed cleanings only
 /// @param cleaningMillis the sum of their durations
-/// @param running how many are under way
-/// @param uncleanableLogs how many logs are left alone since their cleaning failed
-/// @param dirtyRatioMax the largest of all logs, when they were last looked at
+/// @param running the number of cleanings in progress
+/// @param uncleanableLogs the number of logs that are skipped because their cleaning failed
+/// @param dirtyRatioMax the largest dirty ratio at the last check of the logs
 public record CleanerStats(
         long cleanings,
         long failures,

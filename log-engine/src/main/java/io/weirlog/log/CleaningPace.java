@@ -1,9 +1,9 @@
 package io.weirlog.log;
 
-/// Slows a cleaning down, and ends it before its time.
+/// Throttles a cleaning, and can abort it.
 @FunctionalInterface
 public interface CleaningPace {
-    /// Told of bytes that were read or written, every now and then; may wait.
+    /// Accounts for bytes that the cleaning has read or written. May block.
     ///
     /// @throws InterruptedException if the cleaning has to end: the log stays as it is
     void took(long bytes) throws InterruptedException;

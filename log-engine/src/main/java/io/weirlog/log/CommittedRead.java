@@ -3,9 +3,9 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import java.util.List;
 
-/// What a reader of committed records finds at one moment.
+/// The result of a read-committed read, taken from one view of the log.
 ///
-/// @param lastStableOffset before it everything is decided: nothing from there on was read
-/// @param aborted the aborted transactions that have something in the slice, by their markers: readers leave out what
-///     these producers wrote in a transaction, up to its last offset
+/// @param lastStableOffset the exclusive bound of the read; all transactions before it are complete
+/// @param aborted the aborted transactions that overlap the slice, in the order of their markers. Readers skip each
+///     producer's transactional batches up to that transaction's last offset
 public record CommittedRead(ReadResult result, Offset lastStableOffset, List<AbortedTransaction> aborted) {}

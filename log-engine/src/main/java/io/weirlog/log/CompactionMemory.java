@@ -1,10 +1,10 @@
 package io.weirlog.log;
 
-/// What one cleaning may take to remember keys, and the secret under which it does.
+/// The memory and the hash key for one cleaning's offset map.
 ///
-/// @param bytes for the keys of one cleaning; what does not fit is cleaned the next time
-/// @param loadFactor which share of them may be used: the more, the slower
-/// @param secret0 half of 128 bits that nobody knows who chooses keys
+/// @param bytes the map's maximum size; keys that do not fit are left to the next cleaning
+/// @param loadFactor the share of slots that may be used; a higher one makes lookups slower
+/// @param secret0 half of the 128-bit hash key, which producers must not know
 /// @param secret1 the other half
 public record CompactionMemory(long bytes, double loadFactor, long secret0, long secret1) {
     OffsetMap mapFor(long keysExpected) {

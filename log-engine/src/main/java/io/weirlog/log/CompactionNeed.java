@@ -2,10 +2,10 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 
-/// How much a log wants to be compacted.
+/// Measures how much a log needs compaction.
 ///
-/// @param cleanBytes of the segments that were cleaned
-/// @param dirtyBytes of those that were not, and may be
+/// @param cleanBytes the size of the cleaned segments
+/// @param dirtyBytes the size of the dirty segments that may be cleaned
 /// @param firstDirtyOffset where these begin
 /// @param cleanableEnd where these end
 /// @param overdue whether a record in them is older than `max.compaction.lag.ms`

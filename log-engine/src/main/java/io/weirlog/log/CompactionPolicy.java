@@ -18,14 +18,14 @@ final class CompactionPolicy {
     /// @param endOffset one past its last offset
     record Extent(long baseOffset, long endOffset, int sizeBytes, int offsetIndexBytes, int timeIndexBytes) {}
 
-    /// The latest time of a segment's records; empty if none has one. Asked for only where it matters.
+    /// Supplies a segment's largest timestamp on demand; empty if its records have none.
     @FunctionalInterface
     interface LatestTimestamps {
         OptionalLong of(int segment) throws IOException;
     }
 
-    /// How many of the completed segments may be cleaned: none of which a record is beyond the clean point (C2) or
-    /// younger than `min.compaction.lag.ms`.
+    /// Returns how many completed segments may be cleaned. Stops at the first dirty one with a record beyond the clean
+    /// point (C2) or younger than `min.compaction.lag.ms`.
     ///
     /// @param endOffsets of all completed segments
     int cleanableSegments(
@@ -57,8 +57,8 @@ final class CompactionPolicy {
                 && nowMillis - firstTimestamp.getAsLong() > config.compaction().lagMillisMax();
     }
 
-    /// Neighbours that become one segment: what is left of them fits `segment.bytes` and the room of the indexes
-    /// whatever stays, and its offsets are within 2³¹ of its base (KAFKA-6264).
+    /// Groups adjacent segments for merging. Each group fits `segment.bytes` and the index size even if all records
+    /// stay, and its offsets are within 2³¹ of its base (KAFKA-6264).
     List<List<Extent>> group(List<Extent> segments) {
         var groups = new ArrayList<List<Extent>>();
         var group = new ArrayList<Extent>();

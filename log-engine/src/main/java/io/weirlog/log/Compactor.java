@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One cleaning of one log, by the thread that cleans.
+/// Performs one cleaning of one log, on the cleaner's thread.
 final class Compactor {
     private final LogContext context;
     private final RetainedSegments retained;
@@ -71,7 +71,7 @@ final class Compactor {
         }
     }
 
-    /// Remembers the latest offsets of keys from `from` on; returns how far that came, which is between two batches.
+    /// Maps keys to their latest offsets, starting at `from`. Returns the batch boundary at which it stopped.
     private long fill(OffsetMap map, long from, long end) throws IOException, InterruptedException {
         var view = retained.view();
         for (var i = view.segmentIndexOf(from); i < retained.segments().size(); i++) {
@@ -131,7 +131,7 @@ final class Compactor {
                 : 0;
     }
 
-    /// Writes what is left of some segments as one, and has it put in their place. False if they are no longer there.
+    /// Writes a group's surviving records into one segment and swaps it in. Returns false if the swap was refused.
     private boolean rewrite(
             List<CompactionPolicy.Extent> group,
             BatchFilter filter,

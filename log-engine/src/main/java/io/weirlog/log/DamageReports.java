@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes on where a step of a log has met damage. Thread-safe.
 final class DamageReports {
-    /// Of those that come while the log is opened; reads report the others again.
+    /// The most reports queued before there is a listener. Later reads report the dropped ones again.
     private static final int EARLY_MAX = 16;
 
     private final List<OffsetRange> early = new ArrayList<>();

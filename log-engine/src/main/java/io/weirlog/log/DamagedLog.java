@@ -141,8 +141,8 @@ public final class DamagedLog implements AutoCloseable {
         leave(before);
     }
 
-    /// Closes it, and has the next opening take the damage at an offset for a torn end. For a replica whose leader
-    /// does not have these offsets: it would truncate them anyway.
+    /// Closes the log, and makes the next opening truncate the damage at `from` as a torn tail. Used when the leader
+    /// lacks these offsets, so that the replica would truncate them anyway.
     public void closeAndGiveUp(Offset from) throws IOException {
         close();
         var synced = new SyncedOffsetFile(context.storage(), context.directory());

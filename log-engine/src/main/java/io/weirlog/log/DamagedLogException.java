@@ -36,7 +36,7 @@ public abstract sealed class DamagedLogException extends IOException
         return OffsetRange.of(0, Long.MAX_VALUE);
     }
 
-    /// Whether a failure is one, or was caused by one.
+    /// Whether the failure or any of its causes is an exception of this class.
     public static boolean isCauseOf(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof DamagedLogException) {

@@ -1,9 +1,9 @@
 package io.weirlog.log;
 
-/// Runs something once, later, on any thread; whoever opens a log brings one.
+/// Runs a task once, after a delay, on any thread. The caller that opens a log supplies it.
 @FunctionalInterface
 public interface DelayedTasks {
-    /// For those who do not want to wait: runs every task at once, on the caller's thread.
+    /// Ignores the delay and runs every task at once, on the caller's thread.
     DelayedTasks AT_ONCE = (task, delayMillis) -> task.run();
 
     /// @param task does not throw

@@ -2,15 +2,15 @@ package io.weirlog.log;
 
 import io.weirlog.record.RecordBatch;
 
-/// Which deletes, tombstones and markers of transactions without records, one cleaning may drop: those whose time
-/// is over and that everybody has who is copying the log. Pure.
+/// Decides which deletes one cleaning may drop. A delete is a tombstone, or the marker of a transaction with no records
+/// left. It may be dropped once its delete horizon has passed and every replica that is copying the log has it. Pure.
 ///
-/// They go in the order of their offsets. So none is left before [DroppedDeletes#end], and a copy that was begun
-/// since lacks none: it may go on after an interruption.
+/// Deletes are dropped in offset order, so none remains before [DroppedDeletes#end]. A copy that began after that end
+/// was set has missed none, and may resume after an interruption.
 ///
-/// Where an older program was at work that end is a guess, and some are left before it. These late ones go
-/// together, while nobody is copying the log, and the end is moved: copies that were begun before start over. The
-/// same becomes of those that were to stay for longer than `delete.retention.ms` says by now.
+/// If an older version compacted the log, that end is an estimate and some deletes remain before it. These late deletes
+/// are dropped together, while no replica is copying the log. The end then rises, so that earlier copies start over.
+/// The same applies to deletes whose horizon was set under a longer `delete.retention.ms`.
 final class DeleteOrder {
     private final Limits limits;
     private final long mappedEnd;
@@ -19,21 +19,21 @@ final class DeleteOrder {
     private long lateHorizonMillis = Long.MIN_VALUE;
     private Dropped dropped = Dropped.NONE;
 
-    /// @param copiedEnd whoever is copying the log has all before it
+    /// @param copiedEnd every replica that is copying the log has the records before this offset
     /// @param notedEnd [DroppedDeletes#end] at the beginning of the cleaning
-    /// @param late what the cleaning before has found
-    /// @param newHorizonMillis what a delete gets that is cleaned for the first time
+    /// @param late the late deletes that the previous cleaning found
+    /// @param newHorizonMillis the horizon for deletes that are cleaned for the first time
     record Limits(long copiedEnd, long notedEnd, Late late, long nowMillis, long newHorizonMillis) {}
 
     /// Deletes that are left before the noted end.
     ///
-    /// @param notedEnd which end that was
-    /// @param horizonMillis when the time of the last of them is over
+    /// @param notedEnd the noted end at the time they were found
+    /// @param horizonMillis the latest of their delete horizons
     record Late(long notedEnd, long horizonMillis) {
         static final Late UNKNOWN = new Late(-1, Long.MAX_VALUE);
     }
 
-    /// What a segment has lost.
+    /// The deletes dropped from one segment.
     ///
     /// @param end one past the last delete that was dropped; 0 if none was
     record Dropped(long end, boolean late) {
@@ -70,29 +70,29 @@ final class DeleteOrder {
         return batch.baseOffset() < limits.notedEnd();
     }
 
-    /// Says that a batch keeps deletes.
+    /// Records that a batch keeps its deletes.
     void keeps(RecordBatch batch) {
         var horizonMillis = batch.hasDeleteHorizon() ? batch.baseTimestamp() : limits.newHorizonMillis();
-        // One from a time when they were kept for longer must not hold up the others.
+        // A horizon from an earlier, longer retention must not block the deletes after it.
         anyStays |= horizonMillis <= limits.newHorizonMillis();
         if (batch.baseOffset() <= limits.notedEnd()) {
             lateHorizonMillis = Math.max(lateHorizonMillis, horizonMillis);
         }
     }
 
-    /// Says that a batch loses a delete.
+    /// Records that a delete is dropped from a batch.
     ///
     /// @param end one past its offset
     void drops(RecordBatch batch, long end) {
         dropped = new Dropped(end, dropped.late() || isLate(batch));
     }
 
-    /// From the segment that was started last.
+    /// Returns the deletes dropped from the current segment.
     Dropped dropped() {
         return dropped;
     }
 
-    /// For the next cleaning.
+    /// Returns the late deletes found, as input for the next cleaning.
     Late late() {
         return mappedEnd > limits.notedEnd() ? new Late(limits.notedEnd(), lateHorizonMillis) : Late.UNKNOWN;
     }

@@ -7,13 +7,13 @@ import org.slf4j.LoggerFactory;
 /// The files of a segment that has left its log. They are renamed at once, so that the log no longer has them, and
 /// unlinked later on another thread: a large file takes the file system a while, and there may be thousands.
 ///
-/// What a crash leaves of them goes when the log is opened.
+/// Files left over by a crash are deleted when the log is opened.
 final class DeletedSegment {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedSegment.class);
 
     private DeletedSegment() {}
 
-    /// Lets go of a segment that the log's view no longer has. Readers that are in it keep its files open.
+    /// Releases and deletes a segment that is no longer in the log's view. Its current readers keep its files open.
     static void remove(LogContext context, Segment segment, long delayMillis) throws IOException {
         var unread = segment.retireIfUnused();
         if (!unread) {
@@ -28,7 +28,7 @@ final class DeletedSegment {
 
     static void rename(LogContext context, long baseOffset) throws IOException {
         var storage = context.storage();
-        // The indexes first: without its batches an index is nothing.
+        // Indexes go first, because an index without its log file is useless.
         for (var suffix : LogFileNames.SEGMENT_SUFFIXES.reversed()) {
             var file = context.segmentFile(baseOffset, suffix);
             if (storage.exists(file)) {

@@ -33,7 +33,7 @@ final class DownloadedSegment implements AutoCloseable {
         this.known = known;
     }
 
-    /// Before the range if that begins within a batch.
+    /// Returns the base offset, which precedes the range if the range starts within a batch.
     long base() {
         return base;
     }

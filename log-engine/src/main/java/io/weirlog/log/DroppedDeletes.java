@@ -3,15 +3,15 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import java.io.IOException;
 
-/// Up to where compaction has dropped tombstones and the markers of transactions: from this log, or from the one
-/// that it was copied from.
+/// The offset up to which compaction has dropped tombstones and transaction markers, from this log or from the log that
+/// it was copied from.
 ///
-/// A replica that ends before that may still have what these had deleted, and nothing in the log would tell it: it
-/// has to copy the log from its start. So this is durable before the first of them goes.
+/// A replica that ends before this offset may still hold the deleted records and would never learn of their deletion,
+/// so it must copy the log from the start. The offset is therefore durable before any such delete is dropped.
 ///
-/// Its file is `cleaner-offset.deleted` ([OffsetFile]). Older programs delete a file of that name as they open the log:
-/// what they drop they do not note, and an old note would be believed. Where there is none, anything may be missing
-/// that was committed.
+/// The file is `cleaner-offset.deleted` ([OffsetFile]). Older versions delete a file of that name when they open the
+/// log. That is intended: they drop deletes without recording it, so the file would become stale. Without the file, any
+/// committed delete may be missing.
 public final class DroppedDeletes {
     private final LogContext context;
     private final LogState state;
@@ -20,7 +20,7 @@ public final class DroppedDeletes {
 
     private boolean noted;
 
-    /// @param compactedEnd up to where the log was compacted: by a program that did not note this, perhaps
+    /// @param compactedEnd how far the log was compacted; the fallback if there is no file
     DroppedDeletes(LogContext context, LogState state, long compactedEnd) throws IOException {
         this.context = context;
         this.state = state;
@@ -30,19 +30,19 @@ public final class DroppedDeletes {
         forgetIfEmpty();
     }
 
-    /// One past the last that was dropped.
+    /// Returns the offset after the last dropped delete.
     public Offset end() {
         return new Offset(end);
     }
 
-    /// Whether the log's directory says so. Where an older program has compacted or copied the log it does not.
+    /// Whether the offset is stored in its file. It is not if an older version compacted or copied the log.
     public boolean isNoted() {
         return noted;
     }
 
-    /// Says that deletes up to an offset are missing, for good. By the owner.
+    /// Durably records that deletes before the offset are missing. Owner thread only.
     ///
-    /// @param offset not after what all replicas have that are in sync
+    /// @param offset at most the end that all in-sync replicas have reached
     public void noteUpTo(Offset offset) throws IOException {
         if (noted && offset.value() <= end) {
             return;
@@ -50,7 +50,7 @@ public final class DroppedDeletes {
         write(Math.max(end, offset.value()));
     }
 
-    /// In an empty log nothing is left that could have been deleted. By the owner.
+    /// Resets the offset of an empty log, which holds no record that a delete could apply to. Owner thread only.
     void forgetIfEmpty() throws IOException {
         var view = state.view();
         if (end > 0 && view.logStartOffset() == view.logEndOffset()) {

@@ -9,9 +9,9 @@ import io.weirlog.record.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// A batch without records, as compaction leaves them: it only says to whom its offsets belong.
+/// Builds a batch without records, like those that compaction leaves. It only assigns its offsets to a leader epoch.
 public final class EmptyBatch {
-    /// Of one batch; the offsets of a segment have to fit an i32.
+    /// The most offsets in one batch, because a segment's relative offsets must fit an i32.
     public static final int OFFSETS_MAX = 1 << 30;
 
     private EmptyBatch() {}

@@ -33,7 +33,7 @@ final class EpochFile {
         return text.toString();
     }
 
-    /// Empty if there is no such file or it cannot be what was written: the history is then built from the batches.
+    /// Returns empty if the file is missing or malformed. The history is then rebuilt from the batches.
     ///
     /// @throws LogOpenException if a newer program wrote it
     static Optional<EpochHistory> read(Storage storage, Path directory) throws IOException {

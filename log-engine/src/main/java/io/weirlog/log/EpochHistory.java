@@ -55,7 +55,7 @@ record EpochHistory(List<Entry> entries) {
         return Optional.empty();
     }
 
-    /// What is wrong with a batch's leader epoch, which its CRC leaves out; empty if it is that of its offset.
+    /// Checks a batch's leader epoch, which its CRC does not cover, against this history. Returns the mismatch, if any.
     Optional<String> problemOf(RecordBatch batch) {
         return epochOf(batch)
                 .filter(known -> known.value() != batch.leaderEpoch())
@@ -93,7 +93,7 @@ record EpochHistory(List<Entry> entries) {
         return new EpochHistory(kept);
     }
 
-    /// The history of a log that ends at `end`: what would begin beyond it is gone.
+    /// Returns the history without the epochs that start after `end`.
     EpochHistory cutTo(Offset end) {
         return new EpochHistory(entriesBefore(end.plus(1)));
     }

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// Walks over the headers of the batches that lie in a part of a segment, by their lengths; the records between them
-/// are not read, or only because they are near.
+/// Iterates over the batch headers in a part of a segment, following their length fields. Records are skipped, unless
+/// they happen to lie in the read window.
 ///
 /// Each step validates the length, the format and the offsets ([OffsetOrder]). The other fields of a header are
 /// unchecked until [#validateCrc] or [#readBatch].
@@ -27,7 +27,7 @@ final class HeaderCursor implements AutoCloseable {
     private int at;
     private int next;
 
-    /// From the front of a segment whose end offset is not at hand.
+    /// Starts at the beginning of a segment whose end offset is unknown.
     HeaderCursor(Segment segment, int end) throws IOException {
         this(segment, 0, end, Long.MAX_VALUE);
     }
@@ -47,7 +47,7 @@ final class HeaderCursor implements AutoCloseable {
         this.window = ChunkPool.DIRECT.take().limit(0);
     }
 
-    /// Says that the batches before the next one end at this offset.
+    /// Sets the offset at which the batches before the next one end.
     void continueAt(long offset) {
         order = new OffsetOrder(offset, endOffset);
     }
@@ -110,7 +110,7 @@ final class HeaderCursor implements AutoCloseable {
         return baseOffset.getLong(0);
     }
 
-    /// Whether the next batch, if there is one, ends with this offset. It stays the next one.
+    /// Peeks at the next batch, and returns whether it exists and has this last offset.
     boolean nextEndsWith(long lastOffset) throws IOException {
         try {
             if (!step()) {

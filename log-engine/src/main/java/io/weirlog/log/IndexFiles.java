@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The index files of one segment: opens them as far as they can be believed, and makes them anew from the batches.
+/// Opens one segment's index files, and rebuilds them from the batches if they are missing or invalid.
 final class IndexFiles {
     private static final Logger LOG = LoggerFactory.getLogger(IndexFiles.class);
 
@@ -19,7 +19,7 @@ final class IndexFiles {
         this.segment = segment;
     }
 
-    /// Those of a segment that takes no more batches.
+    /// Opens or rebuilds the indexes of a completed segment.
     ///
     /// @param endOffset one past its last offset
     SegmentIndexes open(int sizeBytes, long endOffset) throws IOException {
@@ -33,7 +33,7 @@ final class IndexFiles {
         return rebuilt.isPresent() ? rebuilt.get() : buildInMemory(sizeBytes);
     }
 
-    /// New ones of a segment that takes no more batches, in synced files. Empty if the disk is full.
+    /// Rebuilds and syncs the indexes of a completed segment. Returns empty if the disk is full.
     Optional<SegmentIndexes> buildSynced(int sizeBytes) throws IOException {
         return buildFinished(sizeBytes, true);
     }
@@ -112,7 +112,7 @@ final class IndexFiles {
         }
         try (var headers = new HeaderCursor(segment, sizeBytes)) {
             while (headers.next()) {
-                // Those that compaction has emptied are not indexed by time.
+                // Batches that compaction has emptied are not in the time index.
                 if (headers.header().recordCount() > 0) {
                     return headers.header().maxTimestamp() < 0;
                 }
@@ -121,7 +121,7 @@ final class IndexFiles {
         }
     }
 
-    /// Those of a segment that goes on after the log was closed properly.
+    /// Opens or rebuilds the active segment's indexes for more appends after a clean shutdown.
     ///
     /// @param endOffset one past its last offset so far
     SegmentIndexes openToContinue(int sizeBytes, long endOffset) throws IOException {
@@ -152,12 +152,12 @@ final class IndexFiles {
         }
     }
 
-    /// New ones over the batches in the first `sizeBytes`, with room for more.
+    /// Builds indexes over the first `sizeBytes` of the segment, with room for more entries.
     SegmentIndexes build(int sizeBytes) throws IOException {
         return fill(SegmentIndexes.create(context, segment.baseOffset()), sizeBytes);
     }
 
-    /// The same for lookups only, and in no file.
+    /// Builds indexes in memory, for lookups only.
     SegmentIndexes buildInMemory(int sizeBytes) throws IOException {
         var built = fill(SegmentIndexes.inMemory(context, segment.baseOffset(), sizeBytes), sizeBytes);
         built.addLatestTime();

@@ -3,10 +3,10 @@ package io.weirlog.log;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 
-/// The bytes of an index. They grow with its entries, for a map of all the room that an index may need costs much even
-/// where it is empty: the kernel backs the first store into it with pages of up to 2 MiB.
+/// The memory of an index, which grows with its entries. Mapping the maximum size at once is costly even while it is
+/// empty: the kernel backs the first store with pages of up to 2 MiB.
 ///
-/// One thread grows it, any thread reads: what was mapped before stays valid and shows the same bytes.
+/// One thread grows it and any thread may read. Earlier mappings stay valid and show the same bytes.
 final class IndexMemory {
     private static final long FIRST_BYTES = 4096;
     private static final int GROWTH = 4;
@@ -15,13 +15,13 @@ final class IndexMemory {
     private final Mapping mapping;
     private volatile MemorySegment memory;
 
-    /// Gives the first bytes of the index as memory, the new ones being zero.
+    /// Maps the first `sizeBytes` of the index. Newly added bytes are zero.
     @FunctionalInterface
     interface Mapping {
         MemorySegment map(long sizeBytes) throws IOException;
     }
 
-    /// @param usedBytes what the entries take that are there
+    /// @param usedBytes the size of the existing entries
     /// @param bytesMax the most that it may grow to
     IndexMemory(long usedBytes, long bytesMax, Mapping mapping) throws IOException {
         this.bytesMax = Math.max(usedBytes, bytesMax);

@@ -2,11 +2,12 @@ package io.weirlog.log;
 
 import java.nio.ByteBuffer;
 
-/// The 128 bits by which compaction knows a key: SipHash-2-4-128 (Aumasson and Bernstein) under a secret of the node.
+/// Computes the 128-bit hash that identifies a key in compaction: SipHash-2-4-128 (Aumasson and Bernstein), keyed with
+/// a secret of the node.
 ///
-/// Two keys of equal hash would be taken for one, and the older record lost. Among 2³² keys that happens by chance
-/// once in 2⁶⁵ logs; the secret keeps those who choose keys from making it happen. One thread at a time: the result
-/// lies in the two fields that [#high] and [#low] read, so that a key costs no object.
+/// A collision would lose the older key's record. With 2³² keys that happens by chance once in 2⁶⁵ logs, and the secret
+/// prevents deliberate collisions. Not thread-safe: to avoid an allocation per key, the result is kept in two fields
+/// that [#high] and [#low] return.
 final class KeyDigest {
     private final long secret0;
     private final long secret1;

@@ -6,13 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a log says of its producers at the beginning of a cleaning: all that is decided below the clean point.
+/// A log's live producers and aborted transactions at the start of a cleaning. All transactions below the clean point
+/// are complete.
 final class KnownTransactions implements BatchFilter.Transactions {
     private final Map<Long, ProducerTable.Entry> live = new HashMap<>();
     private final Map<Long, List<AbortedTransaction>> aborted = new HashMap<>();
 
-    /// @param producers those that may still write
-    /// @param abortedTransactions all that have a record in what is cleaned
+    /// @param producers the producers that may still write
+    /// @param abortedTransactions all aborted transactions with a record in the cleaned range
     KnownTransactions(List<ProducerTable.Entry> producers, List<AbortedTransaction> abortedTransactions) {
         producers.forEach(producer -> live.put(producer.producerId(), producer));
         abortedTransactions.forEach(
@@ -42,7 +43,7 @@ final class KnownTransactions implements BatchFilter.Transactions {
         return producer.last()
                 .map(last -> last.lastOffset() == batch.lastOffset()
                         || producer.earlier().stream().anyMatch(earlier -> earlier.lastOffset() == batch.lastOffset()))
-                // Without a batch of records, its last marker alone tells the epoch.
+                // If the producer has no data batch, only its last marker preserves its epoch.
                 .orElseGet(() -> batch.isControl() && batch.producerEpoch() == producer.epoch());
     }
 }

@@ -3,8 +3,8 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import java.io.IOException;
 
-/// Mends the epochs of a log that an older program has copied from a compacted one: it noted each epoch from the
-/// first batch on that it got, though the epoch may have begun anywhere in the gap before that batch.
+/// Corrects the epochs of a log that an older version copied from a compacted one. That version started each epoch at
+/// its first received batch, although the epoch may have started anywhere in the gap before that batch.
 final class LateEpochs {
     private LateEpochs() {}
 

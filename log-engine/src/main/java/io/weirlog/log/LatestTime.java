@@ -5,8 +5,8 @@ import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordReader;
 import java.io.IOException;
 
-/// The latest time of the records that a view of a log has before some offset. A completed segment's last index entry
-/// tells it; only where the log begins or where the offset is are headers walked over.
+/// Finds the largest record timestamp before an offset. A completed segment has it in its last time index entry. Batch
+/// headers are scanned in the segments that hold the log start or the offset.
 final class LatestTime {
     /// No record has a time.
     static final long NONE = BatchFormat.NO_TIMESTAMP;
@@ -21,7 +21,7 @@ final class LatestTime {
         this.decompressedBytesMax = decompressedBytesMax;
     }
 
-    /// @param index of a segment that is held
+    /// @param index the index of a segment that the caller has retained
     /// @return in milliseconds, or [#NONE]
     long ofSegment(int index) throws IOException {
         var lookup = SegmentLookup.in(view, index);
@@ -49,7 +49,7 @@ final class LatestTime {
         return latest;
     }
 
-    /// Of a batch that has records before the log's start.
+    /// Returns the largest timestamp in a batch that spans the log start, ignoring the records before the start.
     private long ofRecords(HeaderCursor headers) throws IOException {
         var latest = NONE;
         try {

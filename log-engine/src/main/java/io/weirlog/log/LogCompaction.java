@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// The compaction of one log: of each key the latest record stays, at its offset (C1).
+/// Compacts one log: each key's latest record stays, at its original offset (C1).
 ///
-/// The log has a clean part, in which every key that was known at the last cleaning is there once, and a dirty part
-/// after it. A cleaning remembers the latest offsets of the dirty part's keys, as many as the memory takes, and then
-/// writes both parts anew without the records that these have replaced. The active segment is never cleaned.
+/// The log has a clean part, with at most one record per key, followed by a dirty part. A cleaning maps the dirty
+/// part's keys to their latest offsets, as many as fit in memory. It then rewrites both parts without the superseded
+/// records. The active segment is never cleaned.
 ///
-/// One thread at a time may clean, any thread may ask. Only what changes the log is done by its owner.
+/// Only one thread at a time may clean; any thread may query. Only the steps that change the log run on its owner.
 public final class LogCompaction {
     private final LogContext context;
     private final LogState state;
@@ -31,7 +31,7 @@ public final class LogCompaction {
     private final AtomicInteger truncations = new AtomicInteger();
     /// Whether a cleaning or a repair is writing segments.
     private final AtomicBoolean rewriting = new AtomicBoolean();
-    /// By the thread that cleans, and only one does.
+    /// Updated only by the one running cleaning.
     private volatile DeleteOrder.Late lateDeletes = DeleteOrder.Late.UNKNOWN;
 
     LogCompaction(LogContext context, LogState state, LogSyncer syncer, LogProducers producers, LogReader reader)
@@ -56,7 +56,7 @@ public final class LogCompaction {
         }
     }
 
-    /// What the log lacks that had deleted something.
+    /// Returns how far compaction has dropped this log's tombstones and transaction markers.
     public DroppedDeletes deletes() {
         return deletes;
     }
@@ -80,10 +80,10 @@ public final class LogCompaction {
         }
     }
 
-    /// How much there is to clean.
+    /// Returns how much of the log is dirty and may be cleaned.
     ///
-    /// @param cleanPointMax the end of what will never be truncated, the high watermark; nothing from the
-    ///     first open transaction on is cleaned either (C2)
+    /// @param cleanPointMax the high watermark, below which nothing is ever truncated. Cleaning also stops at the first
+    ///     open transaction (C2)
     public CompactionNeed need(Offset cleanPointMax, long nowMillis) throws IOException {
         state.checkOpen();
         try {
@@ -141,7 +141,7 @@ public final class LogCompaction {
         }
     }
 
-    /// For records without times, when their file was written.
+    /// Falls back to the file's modification time if the first batch has no timestamp.
     private OptionalLong firstTimestamp(LogView view, int index) throws IOException {
         var segment = view.segment(index);
         if (!segment.retain()) {
@@ -156,12 +156,12 @@ public final class LogCompaction {
         }
     }
 
-    /// Cleans as much as may be cleaned and as the memory takes. Whatever happens, a crash included, the log holds
-    /// the latest record of each key (C1, C4); on failure it is as it was, or cleaned in part.
+    /// Cleans the cleanable part of the log, as far as its keys fit in memory. The log always keeps each key's latest
+    /// record, even after a crash (C1, C4). A failure leaves the log unchanged or partly cleaned.
     ///
     /// @param cleanPointMax as for [#need]
-    /// @throws CorruptLogException if there is no good batch where one must be
-    /// @throws InterruptedException if the pace says so
+    /// @throws CorruptLogException if a batch is damaged or missing
+    /// @throws InterruptedException if `pace` aborts the cleaning
     public CleaningResult clean(
             OwnerThread owner, CompactionMemory memory, CleaningPace pace, Offset cleanPointMax, long nowMillis)
             throws IOException, InterruptedException {
@@ -182,7 +182,7 @@ public final class LogCompaction {
             OwnerThread owner, CompactionMemory memory, CleaningPace pace, Offset cleanPointMax, long nowMillis)
             throws IOException, InterruptedException {
         var truncationsBefore = truncations.get();
-        // What replaces a record must not be lost more easily than what it replaces.
+        // A record must be durable before the records that it supersedes are dropped.
         syncer.sync();
         var view = state.view();
         var need = need(view, cleanPointMax, nowMillis);
@@ -211,7 +211,7 @@ public final class LogCompaction {
                 deletes.end().value(),
                 lateDeletes,
                 nowMillis,
-                // Beyond the end of time is for ever.
+                // An overflow means that deletes never expire.
                 horizonMillis < nowMillis ? Long.MAX_VALUE : horizonMillis);
     }
 
@@ -228,7 +228,7 @@ public final class LogCompaction {
     final class Swapping {
         private final OwnerThread owner;
         private final int truncationsBefore;
-        /// What every replica has that is in sync.
+        /// All in-sync replicas have the records before this offset.
         private final Offset committedEnd;
 
         private Swapping(OwnerThread owner, int truncationsBefore, Offset committedEnd) {
@@ -237,14 +237,13 @@ public final class LogCompaction {
             this.committedEnd = committedEnd;
         }
 
-        /// False if the log has changed so that these segments must not be replaced, or somebody has begun to copy
-        /// it who still needs what they have lost.
-        ///
+        /// Swaps the cleaned segment in. Returns false if the log has changed meanwhile, or if a replica may still need
+        /// the dropped deletes.
         boolean replace(List<Segment> old, long endOffset, CleanedSegment cleaned, DeleteOrder.Dropped dropped)
                 throws IOException, InterruptedException {
             return byOwner(() -> {
                 if (dropped.end() > 0) {
-                    // Whoever has begun a copy since the last note must not take a late one for included.
+                    // Dropping a late delete must raise the end, so that replicas in mid-copy notice the loss.
                     var end = dropped.late()
                             ? new Offset(Math.max(dropped.end(), deletes.end().value() + 1))
                             : new Offset(dropped.end());
@@ -257,7 +256,7 @@ public final class LogCompaction {
             });
         }
 
-        /// Says that the log is clean up to an offset.
+        /// Records that the log is clean up to an offset.
         boolean finish(long cleanEnd, DeleteOrder.Late late) throws IOException, InterruptedException {
             return byOwner(() -> {
                 note(cleanEnd);
@@ -277,8 +276,8 @@ public final class LogCompaction {
         boolean run() throws IOException;
     }
 
-    /// Says that the log will be truncated to an offset. Before that, so that no crash leaves a note of clean records
-    /// beyond the log's end, which others will take.
+    /// Must be called before a truncation. Otherwise a crash could leave the first dirty offset beyond the log end, and
+    /// new records there would count as clean.
     void beforeTruncation(Offset offset) throws IOException {
         state.checkWritable();
         truncations.incrementAndGet();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What all parts of one log share: where it lies and how it is kept.
+/// The storage, directory and configuration that all parts of one log share.
 final class LogContext {
     private static final Logger LOG = LoggerFactory.getLogger(LogContext.class);
 
@@ -19,11 +19,10 @@ final class LogContext {
     private final DamageReports damage = new DamageReports();
     /// Changed by the owner thread; readers of the log see it, too.
     private volatile LogConfig config;
-    /// What the names of segments' files end in: nothing, or [LogFileNames#CLEANED] for those that are to take the
-    /// place of others.
+    /// The extra suffix of segment files: empty, or [LogFileNames#CLEANED] for segments that will replace others.
     private final String stage;
 
-    /// @param later what can wait is done by it
+    /// @param later runs delayed work, such as the deletion of files
     LogContext(Storage storage, Path directory, PartitionIdentity identity, LogConfig config, DelayedTasks later) {
         this(storage, directory, identity, config, later, "");
     }
@@ -43,7 +42,7 @@ final class LogContext {
         this.stage = stage;
     }
 
-    /// The same log, with the segments that compaction is writing.
+    /// Returns a context whose segment files have the temporary names that compaction writes to.
     LogContext cleaned() {
         return new LogContext(storage, directory, identity, config, later, LogFileNames.CLEANED);
     }
@@ -76,8 +75,8 @@ final class LogContext {
         config = changed;
     }
 
-    /// Makes sure that so many files can be opened, for a step that must not stop in the middle. Others may open theirs
-    /// meanwhile.
+    /// Checks that `count` files can be opened, before a step that must not fail midway. It reserves nothing, so other
+    /// threads may still use up the descriptors.
     ///
     /// @throws SystemLimitException if they cannot
     void needOpenFiles(int count) throws IOException {
@@ -108,7 +107,7 @@ final class LogContext {
         return LogFileNames.segmentFile(directory, baseOffset, suffix + stage);
     }
 
-    /// Whether the log is compacted, or was when its topic was kept in another way.
+    /// Whether the log is compacted, or was under an earlier configuration.
     boolean offsetsMayHaveGaps() {
         return config.wasCompacted() || storage.exists(file(LogFileNames.CLEANER_OFFSET));
     }

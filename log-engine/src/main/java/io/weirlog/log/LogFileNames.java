@@ -14,7 +14,7 @@ final class LogFileNames {
     static final String TIME_INDEX = ".timeindex";
     static final String TRANSACTION_INDEX = ".txnindex";
     static final List<String> SEGMENT_SUFFIXES = List.of(LOG, OFFSET_INDEX, TIME_INDEX, TRANSACTION_INDEX);
-    /// Of the producers of a log at the offset in its name, which need not be that of a segment.
+    /// The suffix of a producer snapshot. The offset in its name need not be a segment's base offset.
     static final String SNAPSHOT = ".snapshot";
     /// See [ScanMarker].
     static final String SCAN = ".scan";
@@ -24,18 +24,17 @@ final class LogFileNames {
     static final String SYNCED_OFFSET = "synced-offset";
     static final String CLEAN_SHUTDOWN = "clean-shutdown";
     static final String CLEANER_OFFSET = "cleaner-offset";
-    /// Of a segment's file that compaction has not finished; worthless after a crash.
+    /// The suffix of a segment file that compaction is still writing. It is discarded after a crash.
     static final String CLEANED = ".cleaned";
-    /// Of a finished segment that takes the place of all that begin within the offsets in its name ([SegmentSwap]).
+    /// The suffix of a finished segment that replaces all segments starting in its name's range ([SegmentSwap]).
     static final String SWAP = ".swap";
-    /// Of a segment's file that is no longer part of the log.
+    /// The suffix of a segment file that is no longer part of the log.
     static final String DELETED = ".deleted";
-    /// See [DroppedDeletes]. Programs that do not keep this file take it for a left-over, and delete it when they
-    /// open the log.
+    /// See [DroppedDeletes]. Versions that do not maintain this file delete it as a leftover when they open the log.
     static final String DROPPED_DELETES = CLEANER_OFFSET + DELETED;
-    /// See [CleanShutdownMarker]. The same holds of it.
+    /// See [CleanShutdownMarker]. Older versions delete this file as a leftover.
     static final String CLOSED_SEGMENTS = CLEAN_SHUTDOWN + DELETED;
-    /// See [TransactionChecksums]. The same holds of it.
+    /// See [TransactionChecksums]. Older versions delete this file as a leftover.
     static final String TRANSACTION_CHECKSUMS = SYNCED_OFFSET + DELETED;
 
     /// See [RepairPatch]. Worthless after a crash; its name makes every version delete it as a left-over.
@@ -43,7 +42,7 @@ final class LogFileNames {
 
     /// See [ProducerSnapshots]. Programs that would let this copy become outdated delete it as a left-over.
     static final String SNAPSHOT_COPY = SNAPSHOT + CLEANED;
-    /// See [EarlierBatches]. The same holds of it.
+    /// See [EarlierBatches]. Older versions delete this file as a leftover.
     static final String EARLIER_BATCHES = SNAPSHOT + DELETED;
 
     /// These have a copy with a checksum ([SmallFiles]). Damage to [#CLOSED_SEGMENTS] costs only a scan.
@@ -66,7 +65,7 @@ final class LogFileNames {
         return directory.resolve(digits(baseOffset) + suffix);
     }
 
-    /// Not by `String.format`, which writes the digits of the user's language.
+    /// Avoids `String.format`, whose digits depend on the locale.
     private static String digits(long offset) {
         var digits = Long.toString(offset);
         return "0".repeat(DIGITS - digits.length()) + digits;
@@ -92,7 +91,7 @@ final class LogFileNames {
         return directory.resolve(digits(range.baseOffset()) + "-" + digits(range.endOffset()) + SWAP);
     }
 
-    /// What the name of a swap file says; empty for all other names.
+    /// Parses the name of a swap file; empty for all other names.
     static Optional<SwapRange> swapRange(String name) {
         var matcher = SWAP_FILE.matcher(name);
         if (!matcher.matches()) {
@@ -105,7 +104,7 @@ final class LogFileNames {
                 : Optional.empty();
     }
 
-    /// Whether a file is what an interrupted replacement or deletion has left, or the key of a replayed journal.
+    /// Whether a file is left over from an interrupted replacement or deletion, or is the key of a replayed journal.
     static boolean isLeftOver(String name) {
         if (JournalMember.isKeyFile(name)) {
             return true;

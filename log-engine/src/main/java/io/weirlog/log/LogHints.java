@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// Facts about a log that its opener knows, and its directory may not.
 ///
-/// @param firstEpoch begins if the log has to be made, without further syncs
+/// @param firstEpoch the epoch in which a newly created log starts, which saves separate syncs
 /// @param watermark the end of a batch that was written completely: a saved high watermark, or where the log ended
 ///     earlier in this process. A [WrongBit] before it is not cut
 /// @param prefix what is known of the batches before the watermark

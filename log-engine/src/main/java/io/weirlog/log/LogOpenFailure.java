@@ -8,7 +8,7 @@ public sealed interface LogOpenFailure {
     /// For an operator: what is wrong, where.
     String message();
 
-    /// The directory belongs to another creation of the topic, or to no known one (M4).
+    /// The directory has another topic id, as after the topic was recreated, or no readable one (M4).
     record OtherTopic(Path directory, PartitionIdentity expected, String found) implements LogOpenFailure {
         @Override
         public String message() {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// What owner, syncing thread and readers of one log share.
+/// The state that a log's owner, sync thread and readers share.
 final class LogState {
     private final PartitionIdentity identity;
     private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
@@ -39,7 +39,7 @@ final class LogState {
         return poisoned(failure);
     }
 
-    /// The same for a sync: besides, nobody knows what is on the disk from then on.
+    /// Poisons the log after a failed sync, which also leaves its state on disk unknown.
     LogPoisonedException poisonBySync(Throwable failure) {
         syncFailed = true;
         return poison(failure);
@@ -49,9 +49,8 @@ final class LogState {
         return syncFailed;
     }
 
-    /// As [#poison], for a step that changes nothing before it has opened all its files: where no file could be opened
-    /// the
-    /// log is as it was.
+    /// Calls [#poison], unless the failure is a system limit such as too many open files. Use it only for steps that
+    /// open all their files before they change anything.
     IOException failed(IOException failure) {
         return failure instanceof SystemLimitException ? failure : poison(failure);
     }
@@ -78,7 +77,7 @@ final class LogState {
         }
     }
 
-    /// False if it was closed before.
+    /// Marks the log as closed. Returns false if it already was.
     boolean close() {
         if (closed) {
             return false;

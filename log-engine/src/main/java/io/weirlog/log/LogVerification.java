@@ -32,7 +32,7 @@ public final class LogVerification implements AutoCloseable {
         return from >= to;
     }
 
-    /// Reads about so many bytes, within one segment.
+    /// Reads about `bytesMax` bytes, within one segment.
     ///
     /// @return how many it has read
     public long step(int bytesMax) throws IOException {

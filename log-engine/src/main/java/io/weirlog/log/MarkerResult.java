@@ -1,10 +1,10 @@
 package io.weirlog.log;
 
-/// Why a transaction marker is not to be written.
+/// The reason why a transaction marker is not written.
 ///
-/// Each marker has the number of the transaction that it ends, which rises for as long as the producer id lives: it is
-/// what Kafka calls the coordinator's epoch. One below the last that was written here comes late: a later transaction
-/// has ended.
+/// Each marker carries the number of the transaction that it ends, in Kafka's coordinator epoch field. The number rises
+/// throughout the life of the producer id. A marker with a lower number than the last one written here is late: a later
+/// transaction has ended.
 ///
 /// As a rule a producer's epoch rises with each transaction (KIP-890): the marker that ends one carries a newer epoch
 /// than its batches. So a marker that comes late can never end the transaction after it (P5).
@@ -16,17 +16,17 @@ package io.weirlog.log;
 /// | the producer's | open | late: it is of the transaction before |
 /// | older | any | late |
 ///
-/// Older clients of Kafka keep their epoch over many transactions. There the number alone tells:
+/// Older Kafka clients keep their epoch over many transactions. For them the number alone decides:
 ///
 /// | Marker's epoch | Number | Result |
 /// |---|---|---|
 /// | the producer's | above that of the last marker | written, whether a transaction is open or not |
 /// | the producer's | that of the last marker | already written |
 public sealed interface MarkerResult {
-    /// It is in the log, somewhere before its present end. Or it is not needed there.
+    /// The marker is already in the log, or is not needed there.
     record AlreadyWritten() implements MarkerResult {}
 
-    /// The producer is further than the marker.
+    /// The producer has moved on to a later epoch or transaction.
     record Late(short currentEpoch) implements MarkerResult {}
 
     /// A later transaction of the producer has ended here.

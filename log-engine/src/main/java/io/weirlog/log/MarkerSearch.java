@@ -7,13 +7,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// Follows the archived transactions that a repair wants to their markers. A [LogBackfill] changes the batches whose
-/// markers are lost, and their archived form would undo that (P3).
+/// Searches the archive for the markers of the transactions in a repair's range. A [LogBackfill] rewrites the batches
+/// whose markers are lost, and a repair with their archived form would undo that (P3).
 public final class MarkerSearch {
     /// The search covers the batches that one read of this size returns.
     public static final int READ_BYTES = 1 << 20;
 
-    /// Markers are lost only at a gap or at an epoch's end. The search gives up so far behind one.
+    /// Markers are lost only at a gap or at an epoch's end. The search gives up this many bytes after either.
     private static final int BYTES_AFTER_BREAK_MAX = 64 << 20;
 
     private final RepairRequest request;

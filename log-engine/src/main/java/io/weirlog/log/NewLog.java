@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Makes the files of a log that has never been, with two syncs in all, for a thousand of them may be made at once:
+/// Creates the files of a new log. It uses only two syncs, because a thousand logs may be created at once:
 ///
 /// ```
 /// partition.metadata under a temporary name, the first segment, the notes   nothing of it durable
@@ -21,8 +21,8 @@ import java.util.Set;
 /// rename of partition.metadata, sync of the directory                       a log
 /// ```
 ///
-/// A directory without `partition.metadata` in which no record ever was is one that a crash has left on the way there,
-/// whatever its files say: it is made anew.
+/// A directory that has no `partition.metadata` and never held a record is left over from a crash during these steps.
+/// The log is then created again, whatever its other files contain.
 final class NewLog {
     /// Every version deletes a file of this name as a left-over.
     private static final String UNFINISHED_METADATA = LogFileNames.METADATA + LogFileNames.DELETED;
@@ -38,9 +38,9 @@ final class NewLog {
         this.storage = context.storage();
     }
 
-    /// Whether a log is to be made in a directory.
+    /// Whether the directory holds no log, or only one whose creation was interrupted.
     ///
-    /// @param names what is in it
+    /// @param names the files in the directory
     boolean isToBeMade(List<String> names) throws IOException {
         for (var name : names) {
             if ((LogFileNames.isOurs(name) && !isOfUnfinished(name))
@@ -80,10 +80,10 @@ final class NewLog {
         return false;
     }
 
-    /// Makes it.
+    /// Creates the log durably, replacing the files of an interrupted attempt.
     ///
-    /// @param names what is in the directory
-    /// @param firstEpoch that of the leader that begins the log, if it is known (R4)
+    /// @param names the files in the directory
+    /// @param firstEpoch the epoch of the log's first leader, if it is known (R4)
     LogView make(List<String> names, Optional<LeaderEpoch> firstEpoch) throws IOException {
         for (var name : names) {
             if (LogFileNames.isOurs(name) || LogFileNames.isCopy(name, names)) {
@@ -100,10 +100,10 @@ final class NewLog {
             write(LogFileNames.EPOCHS, LogFileNames.EPOCHS, EpochFile.content(epochs), files);
         }
         if (context.config().wasCompacted()) {
-            // Without it the log would look like one of a program that did not note this.
+            // Without this file the log would seem to come from a version that did not track dropped deletes.
             write(LogFileNames.DROPPED_DELETES, LogFileNames.DROPPED_DELETES, OffsetFile.content(0), files);
         }
-        // Its first sync, perhaps together with a thousand other new logs, must not have to wait for it.
+        // Created now, so that the first sync, perhaps shared with a thousand new logs, need not wait for it.
         SyncedOffsetFile.createUnsynced(storage, directory);
         files.add(LogFileNames.SYNCED_OFFSET);
         var view = LogView.of(new Segment[] {Segment.create(context, 0)}, 0, 0, epochs);

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Where some of a segment's batches begin, in the public layout of `.index`:
+/// A sparse index from offsets to batch positions in a segment, in the public layout of `.index`:
 ///
 /// ```
 /// byte 0                               4             8
@@ -25,7 +25,7 @@ final class OffsetIndex {
     private final long baseOffset;
     private volatile int entries;
 
-    /// What the last entry was when it was made or found; the memory may have changed under it since.
+    /// A copy of the last entry as it was appended or loaded, because the mapped memory may have changed since.
     private long lastRelativeOffset = -1;
     private int lastPosition = -1;
 
@@ -43,7 +43,7 @@ final class OffsetIndex {
         return entries;
     }
 
-    /// Takes the memory for the next entry, which is then added without fail.
+    /// Allocates the memory for the next entry, so that appending it cannot fail.
     void makeRoom() throws IOException {
         memory.upTo((entries + 1L) * ENTRY_BYTES);
     }
@@ -76,8 +76,8 @@ final class OffsetIndex {
         entries = count + 1;
     }
 
-    /// How many entries are of batches that end at or before `offset`. The last of these tells where to start scanning
-    /// for it, the front of the segment if there is none.
+    /// Counts the entries whose batches end at or before `offset`. A scan for the offset starts at the last of them, or
+    /// at the start of the segment if there is none.
     int countUpTo(long offset) {
         var relative = offset - baseOffset;
         var low = 0;
@@ -113,7 +113,7 @@ final class OffsetIndex {
         return baseOffset + relativeOffset(entry);
     }
 
-    /// Whether the entries can be those of a segment of this size; a lost or torn page shows here.
+    /// Whether the entries ascend and fit a segment of this size. This detects a lost or torn page.
     boolean isSane(long logBytes) {
         var previousOffset = -1;
         var previousPosition = -1;

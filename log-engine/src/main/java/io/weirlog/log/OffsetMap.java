@@ -35,7 +35,7 @@ final class OffsetMap implements AutoCloseable {
 
     /// @param memoryBytes how much memory the slots may take
     /// @param loadFactor which share of the slots may be used
-    /// @param keysExpected no more slots are taken than these keys want
+    /// @param keysExpected the most keys expected, which also limits the number of slots
     OffsetMap(long memoryBytes, double loadFactor, long keysExpected, KeyDigest hash) {
         var wanted = (long) Math.ceil(keysExpected / loadFactor) + 1;
         this.slots = Math.max(SLOTS_MIN, Math.min(memoryBytes / SLOT_BYTES, wanted));
@@ -49,14 +49,14 @@ final class OffsetMap implements AutoCloseable {
         return keys;
     }
 
-    /// Whether so many more keys fit, all of them new.
+    /// Whether `moreKeys` new keys fit.
     boolean hasRoomFor(int moreKeys) {
         return keys + moreKeys <= keysMax;
     }
 
     /// Remembers the offset as the key's latest. Offsets come in ascending order.
     ///
-    /// @param littleEndian what holds the key, in that byte order
+    /// @param littleEndian the buffer with the key, in little-endian order
     void put(ByteBuffer littleEndian, int keyAt, int keyBytes, long offset) {
         Invariant.check(offset >= greatestOffset, "C1: offset %s is mapped after %s", offset, greatestOffset);
         hash.hash(littleEndian, keyAt, keyBytes);

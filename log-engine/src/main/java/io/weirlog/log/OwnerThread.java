@@ -3,22 +3,21 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import java.io.IOException;
 
-/// The way to the thread that owns a log, for others that have something to be done by it.
+/// Lets other threads run steps on the thread that owns a log.
 @FunctionalInterface
 public interface OwnerThread {
     /// Runs a step on the owner's thread and waits for its end.
     ///
     /// @throws OwnerBusyException if the step was not run, and may be tried again later
-    /// @throws IOException what the step has thrown; also if the log is not owned any more, and the step
-    ///     was not run
+    /// @throws IOException if the step throws it, or if the step was not run because the log no longer has an owner
     void run(Step step) throws IOException, InterruptedException;
 
-    /// Whoever is copying the log at the moment has everything before this offset. For the owner's thread.
+    /// Returns the offset that all replicas now copying the log have reached. Owner thread only.
     default Offset copiedEnd() {
         return new Offset(Long.MAX_VALUE);
     }
 
-    /// What the owner does.
+    /// An operation that runs on the owner thread.
     @FunctionalInterface
     interface Step {
         void run() throws IOException;

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Which partition a log belongs to: by id, which decides (M4), and by the topic's name, for people.
+/// Identifies a log's partition. The id is authoritative (M4); the topic's name is for people.
 public record PartitionIdentity(String topic, TopicPartition id) {
     /// Reads which topic a log's directory belongs to, without opening the log. Empty if the directory does not say.
     public static Optional<TopicId> topicIdIn(Storage storage, Path directory) throws IOException {

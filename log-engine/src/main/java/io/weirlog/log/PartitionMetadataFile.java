@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/// `partition.metadata`: which creation of a topic a directory belongs to (M4), in Kafka's layout (KIP-516).
+/// `partition.metadata`: the id of the topic that a directory belongs to (M4), in Kafka's layout (KIP-516).
 ///
 /// ```
 /// version: 0

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Judges, before an append, the batches that are to go into it: each as if those before it that were accepted were
-/// in the log already. So of two equal ones in one append the second is a duplicate. The log itself learns of them
-/// only when they are appended; until then nobody else may append. By the log's owner.
+/// Checks the batches of the next append against the producer state. Each is checked as if the accepted ones before it
+/// were already in the log, so the second of two equal batches is a duplicate. The log's own state changes only with
+/// the append, and no other append may come in between. Owner thread only.
 public final class ProducerAdmission {
     private final Map<Long, ProducerState> known;
-    /// Those of the known ones, and others, that have a batch in the append. Made when the first has.
+    /// The tentative state of each producer with a batch in this append. Allocated on first use.
     private @Nullable Map<Long, ProducerState> ahead;
 
     private final boolean roomForTransactions;
@@ -29,12 +29,12 @@ public final class ProducerAdmission {
         this.roomForTransactions = roomForTransactions;
     }
 
-    /// Where the next batch goes if it is accepted: after all that were.
+    /// Returns the offset that the next accepted batch gets.
     public Offset endOffset() {
         return new Offset(endOffset);
     }
 
-    /// What is to be done with the next batch. If it is accepted it must be appended, after all that were before.
+    /// Checks the next batch. If it is accepted, the caller must append it after those accepted earlier.
     ///
     /// @param batch one valid batch
     public SequenceCheckResult judge(ByteBuffer batch) {
@@ -45,14 +45,14 @@ public final class ProducerAdmission {
         return verdict;
     }
 
-    /// As [#judge], but nothing follows from it.
+    /// Checks a batch like [#judge], but changes no state.
     public SequenceCheckResult look(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var state = header.hasProducer() ? stateOf(header.producerId()) : null;
         return ProducerState.judge(state, header);
     }
 
-    /// Says that a batch that [#look] has just accepted is to be appended.
+    /// Records that a batch which [#look] has just accepted will be appended.
     public void take(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         if (header.hasProducer()) {
@@ -73,8 +73,7 @@ public final class ProducerAdmission {
         return state == null ? List.of() : state.batchesIn(batch.producerEpoch());
     }
 
-    /// Whether the transaction is open here that a transactional batch belongs to: its producer has begun one in the
-    /// same epoch.
+    /// Whether the batch's producer has an open transaction in this partition, in the batch's epoch.
     public boolean isInOpenTransaction(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var state = stateOf(header.producerId());
@@ -87,13 +86,12 @@ public final class ProducerAdmission {
         return state != null && state.transactionStart().isPresent();
     }
 
-    /// Whether one more transaction may begin: producers with an open one are not forgotten, however many there are.
+    /// Whether another transaction may begin. Their number is limited because their producers are never evicted.
     public boolean hasRoomForTransactions() {
         return roomForTransactions;
     }
 
-    /// What is to be done with a marker that would be the next in the log: it is to be appended ([#take]) if this is
-    /// empty.
+    /// Returns the reason to skip the next marker, or empty if it must be appended ([#take]).
     ///
     /// @param epochRises whether the producer has a newer epoch with each transaction (KIP-890); see [MarkerResult]
     public Optional<MarkerResult> judge(TransactionMarker marker, boolean epochRises) {
@@ -101,9 +99,9 @@ public final class ProducerAdmission {
         return state == null ? Optional.empty() : state.judge(marker, epochRises);
     }
 
-    /// Says that a marker that was let in is to be appended.
+    /// Records that an accepted marker will be appended.
     ///
-    /// @param batch as it is encoded
+    /// @param batch the encoded marker
     public void take(TransactionMarker marker, ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var _ = stateAhead(header).ended(header, marker.coordinatorEpoch());
@@ -115,7 +113,7 @@ public final class ProducerAdmission {
         return state == null ? known.get(producerId) : state;
     }
 
-    /// The state of a batch's producer, to go on with.
+    /// Returns the tentative state of the batch's producer, copying it from the table on first use.
     private ProducerState stateAhead(RecordBatch header) {
         var states = ahead;
         if (states == null) {

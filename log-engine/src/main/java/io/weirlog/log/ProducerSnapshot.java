@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
 ///   | timestamp i64 | coordinator epoch i32 | first offset of the open transaction i64
 /// ```
 ///
-/// What is absent is −1.
+/// Absent values are stored as −1.
 public final class ProducerSnapshot {
     private static final short VERSION = 1;
     private static final int CRC_AT = 2;
@@ -53,7 +53,7 @@ public final class ProducerSnapshot {
         return bytes.putInt(CRC_AT, crcOf(bytes));
     }
 
-    /// Empty if the bytes cannot be what was written: the table is then built from the log.
+    /// Returns empty if the bytes are damaged or of an unknown version. The table is then rebuilt from the log.
     public static Optional<List<Entry>> decode(ByteBuffer bytes) {
         if (bytes.remaining() < HEADER_BYTES
                 || bytes.getShort(0) != VERSION
@@ -69,7 +69,7 @@ public final class ProducerSnapshot {
         return Optional.of(List.copyOf(entries));
     }
 
-    /// Whether entries can be those of a log at an offset: they speak only of what is before it.
+    /// Whether the entries are plausible for a snapshot at this offset: they refer only to earlier offsets.
     public static boolean canBeOf(long offset, List<Entry> entries) {
         return entries.stream()
                 .allMatch(entry -> entry.producerId() >= 0

@@ -15,8 +15,8 @@ import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The `.snapshot` files of one log: what it said of its producers at the offset in the name. Without them the table
-/// is built from the batches, and lacks the producers that wrote only before the log's start. By the owner.
+/// The `.snapshot` files of one log, each with the producer state at the offset in its name. Without them the table is
+/// rebuilt from the batches, and lacks the producers that wrote only before the log start. Owner thread only.
 ///
 /// The records of those producers still exist if the log is tiered (P2), so such a log writes each snapshot twice.
 ///
@@ -24,18 +24,18 @@ import org.slf4j.LoggerFactory;
 final class ProducerSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
 
-    /// The latest of all are kept wherever they are, in case the very latest is damaged.
+    /// This many of the newest snapshots are kept even inside a segment, in case the very newest is damaged.
     private static final int LATEST_KEPT = 2;
-    /// More than a million producers.
+    /// Enough for more than a million producers.
     private static final int BYTES_MAX = 64 << 20;
 
     private final LogContext context;
-    /// Of the files that are there.
+    /// The offsets of the existing snapshots.
     private final TreeSet<Long> offsets = new TreeSet<>();
 
     private final Set<Long> copied = new HashSet<>();
-    /// Such a file outlives its snapshot until the next one has synced the directory. A crash could otherwise bring
-    /// the snapshot back alone.
+    /// The offsets that have a file of earlier batches. Such a file outlives its snapshot until the next one has synced
+    /// the directory. A crash could otherwise bring the snapshot back alone.
     private final Set<Long> withEarlier = new TreeSet<>();
 
     /// @param names of the files in the log's directory
@@ -49,11 +49,10 @@ final class ProducerSnapshots {
         offsets.addAll(copied);
     }
 
-    /// What a snapshot holds, and of which offset it is.
+    /// A snapshot's offset and entries.
     record Found(long offset, List<Entry> entries) {}
 
-    /// The newest that can be believed, of those from one offset to another, both included. Those that cannot are
-    /// removed.
+    /// Returns the newest valid snapshot between `from` and `to`, both inclusive. Deletes the invalid ones it meets.
     Optional<Found> newest(long from, long to) throws IOException {
         while (true) {
             var offset = offsets.floor(to);
@@ -107,7 +106,7 @@ final class ProducerSnapshots {
         }
     }
 
-    /// Writes one unless it is there. Durable on return (L7).
+    /// Writes a snapshot unless one exists at the offset. Durable on return (L7).
     void write(long offset, ProducerTable table) throws IOException {
         if (!offsets.contains(offset)) {
             var entries = table.entries();
@@ -177,15 +176,15 @@ final class ProducerSnapshots {
         }
     }
 
-    /// Writes one in place of any that is there.
+    /// Writes a snapshot, replacing any at the offset.
     void replace(long offset, ProducerTable table) throws IOException {
         removeCopy(offset);
         offsets.remove(offset);
         write(offset, table);
     }
 
-    /// Removes what is neither at the beginning of one of the log's segments nor one of the latest: from the
-    /// beginning of a segment the table is built anew when the log is cut there, or not properly closed.
+    /// Deletes all snapshots but the newest ones and those at a segment's base offset. The table is rebuilt from the
+    /// latter after a truncation or an unclean shutdown.
     void prune(LogView view) throws IOException {
         var latest = offsets.size() < LATEST_KEPT
                 ? 0

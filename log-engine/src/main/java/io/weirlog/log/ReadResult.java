@@ -4,7 +4,7 @@ import io.weirlog.common.Offset;
 
 /// The answer to a read.
 public sealed interface ReadResult {
-    /// Whole batches from the one that holds the asked offset on; to be closed by whoever asked.
+    /// Whole batches, starting with the one that holds the requested offset. The caller must close the slice.
     record Slice(LogSlice slice) implements ReadResult {}
 
     /// The log has no such offset: it goes from `start` up to, not including, `end`.

@@ -6,8 +6,8 @@ import java.util.List;
 ///
 /// @param clean whether the log had been closed properly, so that nothing needed to be checked
 /// @param scannedBytes how much was read and checked against its CRCs
-/// @param cutBytes how much of a torn end was cut: never anything that was once synced
-/// @param cutReason why, empty if nothing was
+/// @param cutBytes the size of the truncated torn tail, which never includes synced bytes
+/// @param cutReason why the tail was truncated; empty if it was not
 /// @param rebuiltIndexes how many segments got new indexes
 /// @param foreignFiles names in the directory that are not of this log and were left alone
 public record RecoveryReport(

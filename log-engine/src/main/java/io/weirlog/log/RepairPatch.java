@@ -33,7 +33,7 @@ final class RepairPatch implements AutoCloseable {
 
     private RepairScope scope = RepairScope.HOLES;
     private long otherDeletesEnd;
-    /// It has everything before this offset.
+    /// The patch is complete up to this offset.
     private long next;
 
     private long sizeBytes;
@@ -79,7 +79,7 @@ final class RepairPatch implements AutoCloseable {
         return scope;
     }
 
-    /// Up to where the replica that has widened the scope lacks deletes.
+    /// Returns the end of the dropped deletes in the replica that widened the scope.
     long otherDeletesEnd() {
         return otherDeletesEnd;
     }
@@ -96,7 +96,7 @@ final class RepairPatch implements AutoCloseable {
         return ranges.stream().filter(range -> range.to().value() > next).findFirst();
     }
 
-    /// Empty once it has everything.
+    /// Returns the next request for another replica; empty once the patch is complete.
     Optional<RepairRequest> wanted() {
         return current().map(range -> {
             var from = new Offset(Math.max(next, range.from().value()));

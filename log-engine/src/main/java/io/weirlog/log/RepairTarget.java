@@ -29,7 +29,7 @@ interface RepairTarget {
     /// Makes the log durable: a replaced segment counts as synced, and so do all before it.
     void sync() throws IOException;
 
-    /// Has compaction look again at everything from an offset on. By the owner.
+    /// Makes compaction clean the log again from this offset. Owner thread only.
     void markDirtyFrom(long offset) throws IOException;
 
     /// Removes the snapshots of producers before an offset. By the owner.

@@ -49,7 +49,7 @@ public final class RepeatedBatches {
         record Busy() implements Verdict {}
     }
 
-    /// Judges a [SequenceCheckResult.Duplicate].
+    /// Compares a [SequenceCheckResult.Duplicate] with the stored batch.
     ///
     /// @param timestampMillis of the batch at `first`
     public static Verdict judge(PartitionLog log, ByteBuffer batch, Offset first, long timestampMillis) {
@@ -63,8 +63,8 @@ public final class RepeatedBatches {
         return compare(log, header, List.of(stored)).orElse(new Verdict.Retry(stored));
     }
 
-    /// Judges a [SequenceCheckResult.OldDuplicate]. It can be one of the last five batches if the table has fewer, as
-    /// after the snapshot of a version before 0.4.0.
+    /// Compares a [SequenceCheckResult.OldDuplicate] with the log. It can be one of the last five batches if the table
+    /// has fewer, as after the snapshot of a version before 0.4.0.
     public static Verdict judgeOld(PartitionLog log, ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var known = log.admission().batchesInEpochOf(header);
@@ -107,7 +107,7 @@ public final class RepeatedBatches {
                 && stored.lastSequence() == ProducerTable.lastSequence(batch);
     }
 
-    /// Empty if nothing speaks against a retry.
+    /// Returns empty if the batch may be a retry.
     private static Optional<Verdict> compare(PartitionLog log, RecordBatch batch, List<Appended> stored) {
         try {
             if (stored.isEmpty()

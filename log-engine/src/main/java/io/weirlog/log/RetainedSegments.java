@@ -5,7 +5,7 @@ import java.util.List;
 
 /// The oldest segments of a log as one view has them, kept open for a cleaning.
 record RetainedSegments(LogView view, List<Segment> segments) implements AutoCloseable {
-    /// None at all if one of them is already gone.
+    /// Retains the first `count` segments, or none if one of them is already gone.
     static RetainedSegments of(LogView view, int count) {
         var retained = new ArrayList<Segment>();
         for (var i = 0; i < count; i++) {

@@ -4,10 +4,10 @@ import java.util.OptionalLong;
 
 /// The part of a node's wall clock that retention trusts. Pure; not thread-safe.
 ///
-/// A clock that works is never held back. One that jumps ahead by ten days, against the monotonic clock or the time
-/// stored before a restart, must not empty every log at once. Retention follows it by an hour for each look, which
-/// leaves time to set it right. The expected time follows a clock that is set back at the same pace, so that a
-/// corrected jump does not hide the next one.
+/// A correct clock is never held back. But a jump ahead, against the monotonic clock or the time stored before a
+/// restart, must not empty every log at once. Retention follows a jump by one hour per check, which leaves time to
+/// correct it. The expected time follows a clock that is set back at the same pace, so that a corrected jump does not
+/// hide the next one.
 public final class RetentionClock {
     static final long STEP_MILLIS_MAX = 60 * 60 * 1000;
 
@@ -16,9 +16,9 @@ public final class RetentionClock {
 
     private OptionalLong expectedMillis;
     private long lookMonotonicMillis;
-    /// The last look at which the wall clock was at most a step ahead of the expected time.
+    /// The last check at which the wall clock was at most a step ahead of the expected time.
     private long notAheadMonotonicMillis;
-    /// The last look at which it was at most a step behind.
+    /// The last check at which the wall clock was at most a step behind.
     private long notBehindMonotonicMillis;
 
     /// @param storedMillis [#latestMillis] before the restart; empty if there is none
@@ -49,7 +49,7 @@ public final class RetentionClock {
         return Math.min(wallMillis, followed);
     }
 
-    /// The value to store for the next start; empty before the first look of a new node.
+    /// Returns the value to store for the next start; empty before a new node's first check.
     public OptionalLong latestMillis() {
         return expectedMillis;
     }

@@ -7,10 +7,10 @@ import java.util.OptionalLong;
 
 /// Decides which of a log's oldest segments may go, by `retention.ms` and `retention.bytes`. Pure.
 ///
-/// A segment's age is that of its latest record. Where no record has a time, or one claims to come from the future,
-/// the segment is taken to be as old as the next one that can be believed: it was written before it. If there is
-/// none, its file tells when it was written last. So neither a producer without a clock or with a wrong one keeps a
-/// log for ever, nor does a clock that was set back delete it.
+/// A segment's age comes from its largest timestamp. If that is missing or in the future, the next segment with a
+/// plausible timestamp supplies the age, since it was written later. Without such a segment, the file's modification
+/// time counts. So missing or wrong producer timestamps cannot keep a log for ever, and a clock that was set back
+/// cannot delete it.
 ///
 /// A tiered log goes by its [LocalRetention]. That size is a maximum, whereas `retention.bytes` is a minimum.
 final class RetentionPolicy {
@@ -34,7 +34,7 @@ final class RetentionPolicy {
     /// @param endOffset one past its last offset
     record SegmentExtent(long endOffset, int sizeBytes) {}
 
-    /// The latest time of a segment's records. Asked for only where it matters, for it may have to be read.
+    /// Supplies a segment's largest timestamp on demand, because that may take a read.
     @FunctionalInterface
     interface LatestTimestamps {
         OptionalLong of(int segment) throws IOException;
@@ -42,9 +42,9 @@ final class RetentionPolicy {
 
     /// @param segments all, the oldest first, the last being the active one
     /// @param writes when the file of a segment was written last, if that is known
-    /// @param nowMillis what the clock says
-    /// @param trustedNowMillis what may be believed of it ([RetentionClock])
-    /// @param endOffsetMax what ends beyond it stays: the last stable offset (T1), or the archive's end (A2)
+    /// @param nowMillis the wall-clock time
+    /// @param trustedNowMillis the time by which records expire ([RetentionClock])
+    /// @param endOffsetMax segments that end beyond it stay: the last stable offset (T1), or the archive's end (A2)
     /// @return how many of the oldest may go; all of them only if the active one is too old as well
     int expiredSegments(
             List<SegmentExtent> segments,
@@ -70,7 +70,7 @@ final class RetentionPolicy {
         return expired;
     }
 
-    /// How many segments there are beyond what `retention.bytes` wants to be kept; never the active one.
+    /// Returns how many of the oldest segments exceed the size limit. The active one never counts.
     private int tooMany(List<SegmentExtent> segments) {
         if (retentionBytes.isEmpty()) {
             return 0;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// It never searches the bytes for a header, because a record's value may contain batches.
 final class SalvageCursor {
     private static final int LENGTHS_FOLLOWED_MAX = 1024;
-    /// Damaged batches in a row that still cost none of their sound neighbours.
+    /// Up to this many consecutive damaged batches are skipped without losing a sound neighbour.
     private static final int NEIGHBOURS_MAX = 4;
     private static final int CRC_SEARCH_BYTES_MAX = 16 << 20;
 
@@ -232,7 +232,7 @@ final class SalvageCursor {
             return false;
         }
         if (sizeBytes > SegmentWindow.BYTES) {
-            // Before the length decides how much memory is taken.
+            // Checks the CRC first, so that a damaged length cannot cause a huge allocation.
             var stored = window.batchAt(position).crc();
             var crc = new CRC32C();
             if (!window.addTo(crc, position + BatchFormat.ATTRIBUTES_AT, position + sizeBytes)

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Follows the scan of an unclean start: takes each good batch into the table, and makes the transaction indexes of
-/// the scanned segments anew, and their snapshots. A log that is never synced is scanned from the same place again
-/// after the next crash; what retention has deleted by then only the snapshots know.
+/// Rebuilds the producer table, transaction indexes and snapshots during the scan after an unclean shutdown. A log that
+/// is never synced is scanned from the same place after the next crash. By then, only the snapshots have the producers
+/// of segments that retention has deleted.
 final class ScannedProducers {
     private final LogContext context;
     private final ProducerTable table;
@@ -17,8 +17,8 @@ final class ScannedProducers {
     private long segmentBase;
     private boolean isEmptyAtSegmentBase = true;
 
-    /// @param table that of the offset at which the scan begins
-    /// @param snapshots none of them of a later offset; get those of the scanned segments
+    /// @param table the producer state at the start of the scan
+    /// @param snapshots must have none after the start of the scan; receives those of the scanned segments
     ScannedProducers(
             LogContext context, ProducerTable table, ProducerSnapshots snapshots, TransactionChecksums checksums) {
         this.context = context;
@@ -27,7 +27,7 @@ final class ScannedProducers {
         this.checksums = checksums;
     }
 
-    /// Says that the batches of the segment at this offset follow.
+    /// Starts the next scanned segment.
     void beginSegment(long baseOffset) throws IOException {
         segmentBase = baseOffset;
         isEmptyAtSegmentBase = table.isEmpty();
@@ -46,7 +46,7 @@ final class ScannedProducers {
         }
     }
 
-    /// Makes durable what was written: what is scanned now need not be scanned next time.
+    /// Syncs the rebuilt files, so that the next recovery need not scan these segments again.
     ProducerTable finish() throws IOException {
         for (var index : indexes) {
             index.sync();

@@ -7,14 +7,14 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether each closed segment of a log ends where the next begins. A segment whose file is gone shows by nothing
-/// else: compaction leaves gaps within segments, but none between them.
+/// Checks that each closed segment ends where the next begins. Nothing else reveals a lost segment file. Compaction
+/// leaves gaps within segments, but none between them.
 final class SegmentChain {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentChain.class);
 
     private SegmentChain() {}
 
-    /// @param segments neighbours
+    /// @param segments consecutive closed segments
     /// @param end where the segment behind the last of them begins
     /// @throws LogOpenException if one is missing
     static void check(List<Segment> segments, long end) throws IOException {
@@ -35,7 +35,7 @@ final class SegmentChain {
 
     private static long endOf(Segment segment, long next) throws IOException {
         var end = segment.baseOffset();
-        // So that its indexes stay mapped.
+        // The reference keeps the indexes mapped.
         Invariant.check(segment.retain(), "segment %s of the log is gone", end);
         try (var headers = new SegmentLookup(segment, segment.completedBytes(), next).walkFrom(next - 1)) {
             while (headers.next()) {

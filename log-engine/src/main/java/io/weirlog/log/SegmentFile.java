@@ -87,8 +87,8 @@ final class SegmentFile implements Closeable {
         try {
             var sent = file.transferTo(position, count, target);
             if (sent == 0 && count > 0) {
-                // The target is full, or the file has been shortened. Then this fails, or the caller would try for
-                // ever.
+                // Either the target is full or the file was shortened. This read fails in the second case, in which the
+                // caller would otherwise retry for ever.
                 file.read(position, ByteBuffer.allocate(1));
             }
             return sent;
