@@ -25,6 +25,10 @@ import java.util.stream.Stream;
 ///
 /// It reads the files and not the logs, so that the oracle never reports damage to a broker.
 final class FlippedBatches {
+    /// These ingredients move replicas between brokers.
+    private static final List<Ingredient> MOVES =
+            List.of(Operation.BROKER_MOVES, Operation.BALANCING, Fault.CRASH_AROUND_MOVE);
+
     private final ClusterSim cluster;
     private final List<FlippedBatch> flips = new ArrayList<>();
 
@@ -142,7 +146,7 @@ final class FlippedBatches {
     boolean leavesGoodCopy(FlippedBatch flip) {
         var replica = flip.replica();
         // A move drops replicas without asking which of them is sound.
-        if ((cluster.plan.has(Operation.BROKER_MOVES) || cluster.plan.has(Operation.BALANCING))
+        if (MOVES.stream().anyMatch(cluster.plan::has)
                 && (replica.image().reassignment().isPresent()
                         || replica.others().stream()
                                 .anyMatch(other -> !leftIn(other).isEmpty()))) {
