@@ -2,7 +2,7 @@ package io.weirlog.metadata.access;
 
 import java.util.Optional;
 
-/// Whether somebody may do something.
+/// The result of an authorization check.
 public sealed interface AccessDecision {
     /// @param by a rule that allows it
     record Allowed(AccessRule by) implements AccessDecision {}

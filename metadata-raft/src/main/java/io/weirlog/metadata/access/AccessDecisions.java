@@ -11,12 +11,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides by the rules who may do what, as Kafka does: what no rule allows is denied, and a rule that denies wins over
-/// all that allow. A rule for a user counts as much as one for a role or for everybody, one for a name as much as one
-/// for a prefix.
+/// Authorizes operations as Kafka's ACLs do: access is denied unless a rule allows it, and a deny rule overrides all
+/// allow rules. Rules for users, roles and everybody have equal weight, as do literal and prefix rules.
 ///
-/// A check costs the same however many rules there are, except for those of one principal about one resource, which are
-/// gone through. Each role of the user costs one more lookup.
+/// Rules are indexed, so a check scans only those that match the principal and the resource. Each role of the user
+/// costs one more lookup.
 public final class AccessDecisions {
     private final Map<String, RuleTable.PrincipalRules> ofUsers;
     private final Map<String, RuleTable.PrincipalRules> ofRoles;
@@ -29,7 +28,7 @@ public final class AccessDecisions {
         this.roles = roles;
     }
 
-    /// @param claimedRoles of the login's token; names that are no roles have no effect
+    /// @param claimedRoles the roles that the login's token claims; unknown names have no effect
     /// @param host where the principal's connection comes from
     /// @param operation not [Operation#ALL]
     public AccessDecision check(
@@ -44,9 +43,9 @@ public final class AccessDecisions {
         return search.decision();
     }
 
-    /// The same decision with all that led to it.
+    /// Returns the authorization decision together with the rules that led to it.
     ///
-    /// @param host empty: one that no rule names
+    /// @param host the client's address; empty for an address that no rule names
     public AccessExplanation explain(
             String principal,
             Set<String> claimedRoles,

@@ -2,7 +2,7 @@ package io.weirlog.metadata.access;
 
 import java.util.List;
 
-/// One change of who may do what. Events carry whole new values.
+/// One change of users, tokens, roles, rules or quotas. Events carry complete new values.
 public sealed interface AccessEvent {
     /// The user is new, or has other credentials.
     record UserChanged(UserCredentials user) implements AccessEvent {}
@@ -14,8 +14,8 @@ public sealed interface AccessEvent {
 
     record TokenRevoked(String id) implements AccessEvent {}
 
-    /// @param removed were there
-    /// @param added were not
+    /// @param removed rules that existed before this event
+    /// @param added rules that did not exist before it
     record RulesChanged(List<AccessRule> removed, List<AccessRule> added) implements AccessEvent {
         public RulesChanged {
             removed = List.copyOf(removed);
@@ -32,7 +32,7 @@ public sealed interface AccessEvent {
 
     record RoleRevoked(RoleGrant grant) implements AccessEvent {}
 
-    /// The quota is new, or bounds something else.
+    /// The quota is new, or its limits have changed.
     record QuotaChanged(Quota quota) implements AccessEvent {}
 
     record QuotaDeleted(QuotaEntity entity) implements AccessEvent {}

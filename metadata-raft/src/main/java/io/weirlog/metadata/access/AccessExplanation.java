@@ -3,11 +3,11 @@ package io.weirlog.metadata.access;
 import java.util.List;
 import java.util.Optional;
 
-/// Why somebody may or may not do something, and what would have to change.
+/// Explains an authorization decision, and which rules would have to change to allow the operation.
 ///
-/// @param denials all rules that deny it: each would have to go
+/// @param denials all rules that deny the operation; each would have to be removed
 /// @param missing the rule that would have to be added; empty if one allows it
-/// @param elsewhere rules that decide it for some addresses only, where no address was asked about
+/// @param elsewhere the matching rules that apply only to some addresses; empty if the query named an address
 public record AccessExplanation(
         AccessDecision decision, List<AccessRule> denials, Optional<AccessRule> missing, List<AccessRule> elsewhere) {
     public AccessExplanation {

@@ -5,9 +5,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
-/// Who may do what, after one entry of the metadata's log. Immutable; what has not changed is the same object as
-/// before,
-/// so that whoever derives something from it can tell.
+/// The immutable users, tokens, roles, rules and quotas at one index of the metadata log. Unchanged parts remain the
+/// same objects, so caches can detect changes by identity.
 public final class AccessImage {
     public static final AccessImage EMPTY = new AccessImage(
             TreePMap.empty(), TreePMap.empty(), RuleTable.EMPTY, TreePMap.empty(), CapacityQuotas.EMPTY);
@@ -31,7 +30,7 @@ public final class AccessImage {
         this.capacity = capacity;
     }
 
-    /// Those with a password, in the order of their names.
+    /// Returns the users that have a password, ordered by name.
     public Collection<UserCredentials> users() {
         return users.values();
     }
@@ -40,12 +39,12 @@ public final class AccessImage {
         return Optional.ofNullable(users.get(name));
     }
 
-    /// In the order of their ids, expired ones included.
+    /// Returns all tokens, including expired ones, ordered by id.
     public Collection<AccessToken> tokens() {
         return tokens.values();
     }
 
-    /// Of one user, in the same order. Goes through all tokens.
+    /// Returns one user's tokens, ordered by id. Scans all tokens.
     public Stream<AccessToken> tokens(String user) {
         return tokens().stream().filter(token -> token.user().equals(user));
     }
@@ -55,17 +54,17 @@ public final class AccessImage {
         return Optional.ofNullable(tokens.get(id));
     }
 
-    /// In order: by principal, resource and operation.
+    /// Returns all rules, ordered by principal, resource and operation.
     public Stream<AccessRule> rules() {
         return rules.all();
     }
 
-    /// Of one user, in order, without those of the user's roles; [AccessRule#EVERYBODY] has rules of its own.
+    /// Returns one user's rules in sorted order, without those of its roles or of [AccessRule#EVERYBODY].
     public Collection<AccessRule> rules(String principal) {
         return rules.of(PrincipalType.USER, principal);
     }
 
-    /// In order.
+    /// Returns the role's rules in sorted order.
     public Collection<AccessRule> roleRules(String role) {
         return rules.of(PrincipalType.ROLE, role);
     }
@@ -82,7 +81,7 @@ public final class AccessImage {
         return rules.of(rule.principalType(), rule.principal()).contains(rule);
     }
 
-    /// What follows from the rules and roles. Cheap to ask for: it is made once for each change of them.
+    /// Returns the authorizer for these rules and roles. It is cached until they change.
     public AccessDecisions decisions() {
         return rules.decisions();
     }

@@ -2,10 +2,10 @@ package io.weirlog.metadata.access;
 
 import java.util.Comparator;
 
-/// Allows or denies something. A rule has no name: it is the same as another if all of it is.
+/// An ACL entry, which allows or denies an operation. Rules have no ids: two are the same if all fields are equal.
 ///
-/// @param principal the name of whom it concerns, without a prefix for its type; the user `*` is everybody
-/// @param host from where
+/// @param principal the user or role name, without a type prefix; the user `*` matches everybody
+/// @param host the client addresses that the rule applies to
 public record AccessRule(
         ResourcePattern resource,
         PrincipalType principalType,

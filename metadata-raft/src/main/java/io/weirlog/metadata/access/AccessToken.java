@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 
-/// A token that Weirlog gave out: whoever shows its text is `user`. The text is made of 32 random bytes or more, which
-/// nobody guesses, so that its plain hash is enough.
+/// A bearer token that Weirlog has issued, which authenticates its holder as `user`. Its text encodes at least 32
+/// random bytes and cannot be guessed, so an unsalted hash suffices.
 ///
 /// @param sha256 of the text
 /// @param expiresAt in whole milliseconds
@@ -27,7 +27,8 @@ public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, St
         this(user, sha256, expiresAt, description, false);
     }
 
-    /// By which it is found and revoked. It follows from the hash, so that a token is found by its text alone.
+    /// Returns the id by which the token is looked up and revoked. It derives from the hash, so the token's text is
+    /// enough to find it.
     public String id() {
         return idOf(sha256.toByteArray());
     }

@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /// What a [CapacityQuota] limits.
 public enum CapacityKey {
-    /// Of a user, at each broker.
+    /// A user's connections to each broker.
     CONNECTIONS,
-    /// Of topics, in the whole cluster.
+    /// The partitions of the matching topics in the whole cluster.
     PARTITIONS,
-    /// Of topics, on all their replicas.
+    /// The bytes that all replicas of the matching topics store.
     STORED_BYTES;
 
     /// Returns its name in the contract, in errors and in metrics.

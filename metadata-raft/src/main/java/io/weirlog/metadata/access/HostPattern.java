@@ -6,7 +6,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 
-/// From where a rule applies: any address, one, or a block of them (CIDR, RFC 4632).
+/// The client addresses that a rule applies to: any address, a single one, or a CIDR block (RFC 4632).
 ///
 /// @param addressBits 32 for IPv4, 128 for IPv6, 0 for any address
 /// @param high the first 64 bits of the address; an IPv4 address has all of its bits at the top
@@ -54,7 +54,7 @@ public record HostPattern(int addressBits, long high, long low, int prefixBits) 
         return block;
     }
 
-    /// @param address 4 or 16 bytes; bits that do not count are passed by
+    /// @param address 4 or 16 bytes; bits after the prefix are ignored
     /// @param prefixBits how many of its leading bits count
     /// @throws IllegalArgumentException if there is no such address or block
     public static HostPattern of(byte[] address, int prefixBits) {
@@ -94,14 +94,14 @@ public record HostPattern(int addressBits, long high, long low, int prefixBits) 
     private static byte[] address(String text) {
         try {
             byte[] address = InetAddress.ofLiteral(text).getAddress();
-            // Java also reads "10.1" as 10.0.0.1, and accepts the name of a network card behind an address.
+            // Java also reads "10.1" as 10.0.0.1, and accepts an interface name after an address. Reject both.
             if (text.indexOf('%') < 0
                     && (text.indexOf(':') >= 0
                             || text.chars().filter(c -> c == '.').count() == 3)) {
                 return address;
             }
         } catch (IllegalArgumentException _) {
-            // Told below.
+            // Reported below, with a more helpful message.
         }
         throw new IllegalArgumentException(
                 "write an address such as 10.0.0.1 or 2001:db8::1, a block such as 10.0.0.0/8, or * for any");
@@ -137,7 +137,7 @@ public record HostPattern(int addressBits, long high, long low, int prefixBits) 
         return ORDER.compare(this, that);
     }
 
-    /// As [#parse] reads it.
+    /// Returns the format that [#parse] accepts.
     @Override
     public String toString() {
         if (isAny()) {

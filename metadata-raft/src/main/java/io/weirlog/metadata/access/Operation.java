@@ -1,8 +1,8 @@
 package io.weirlog.metadata.access;
 
-/// What can be allowed or denied.
+/// An operation that a rule can allow or deny.
 public enum Operation {
-    /// Stands for each of the others in a rule, and is never asked for.
+    /// Matches every operation in a rule. It is never the subject of a check.
     ALL,
     READ,
     WRITE,
@@ -10,15 +10,15 @@ public enum Operation {
     DELETE,
     ALTER,
     DESCRIBE,
-    /// What only brokers do among themselves.
+    /// Requests between brokers.
     CLUSTER_ACTION,
     DESCRIBE_CONFIGS,
     ALTER_CONFIGS,
     /// Getting a producer id without the right to write to a topic.
     IDEMPOTENT_WRITE;
 
-    /// Whether a rule that allows this also allows `asked`: whoever may read, write, delete or alter a thing may see
-    /// that it is there.
+    /// Whether a rule that allows this operation also allows `asked`. For example, the right to read, write, delete or
+    /// alter a resource implies the right to describe it.
     public boolean allows(Operation asked) {
         return this == asked
                 || switch (this) {
@@ -29,7 +29,7 @@ public enum Operation {
                 };
     }
 
-    /// Whether a rule that denies this also denies `asked`. Nothing is implied: to deny READ hides nothing.
+    /// Whether a rule that denies this operation also denies `asked`. Denying READ does not imply denying DESCRIBE.
     public boolean denies(Operation asked) {
         return this == ALL || this == asked;
     }

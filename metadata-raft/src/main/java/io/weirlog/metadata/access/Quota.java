@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// How much an entity may use.
+/// The rate limits of one quota entity.
 ///
 /// @param limits positive, at least one, in the order of the keys
 public record Quota(QuotaEntity entity, Map<QuotaKey, Double> limits) {

@@ -3,22 +3,22 @@ package io.weirlog.metadata.access;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Whose use a quota bounds: a user, a client id, or a client id of a user.
+/// The subject of a quota: a user, a client id, or a client id of a user.
 ///
-/// @param user empty: whoever it is
-/// @param clientId empty: whatever the client calls itself
+/// @param user empty for any user
+/// @param clientId empty for any client id
 public record QuotaEntity(Optional<Name> user, Optional<Name> clientId) implements Comparable<QuotaEntity> {
     private static final Comparator<Optional<Name>> BY_NAME =
             Comparator.comparing(name -> name.map(Name::order).orElse(""));
 
-    /// One part of it.
+    /// The user or client id part of an entity.
     public sealed interface Name {
         record Named(String name) implements Name {}
 
-        /// Each that has no quota of its own.
+        /// Matches each user or client id that has no quota of its own.
         record Default() implements Name {}
 
-        /// Sorts the parts that are there behind absent ones.
+        /// Returns a non-empty sort key, so that present parts sort after absent ones.
         private String order() {
             return switch (this) {
                 case Default() -> "d";

@@ -1,6 +1,6 @@
 package io.weirlog.metadata.access;
 
-/// What a quota bounds, on each broker.
+/// The rates that a quota can limit on each broker.
 public enum QuotaKey {
     BYTES_WRITTEN_PER_SECOND,
     BYTES_READ_PER_SECOND,

@@ -16,12 +16,12 @@ public record ResourcePattern(ResourceType type, String name, boolean prefix) im
         return new ResourcePattern(type, name, false);
     }
 
-    /// Whether every name is meant.
+    /// Whether this is the wildcard pattern.
     public boolean isEveryName() {
         return !prefix && name.equals(EVERY_NAME);
     }
 
-    /// Whether the resource of this name, of the same type, is meant.
+    /// Whether the pattern matches this resource name. The caller must compare the resource type.
     public boolean matches(String resource) {
         return prefix ? resource.startsWith(name) : name.equals(resource) || isEveryName();
     }

@@ -15,7 +15,7 @@ import static io.weirlog.metadata.access.Operation.WRITE;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What a rule can be about.
+/// The kinds of resources that rules apply to.
 public enum ResourceType {
     TOPIC,
     GROUP,
@@ -23,7 +23,7 @@ public enum ResourceType {
     CLUSTER,
     TRANSACTIONAL_ID;
 
-    /// What can be done to it, and [Operation#ALL]. A rule for any other operation would never apply.
+    /// Returns the operations on this type, including [Operation#ALL]. A rule for any other would never match.
     public Set<Operation> operations() {
         return switch (this) {
             case TOPIC ->

@@ -31,7 +31,7 @@ public final class Roles {
         this.grantCount = grantCount;
     }
 
-    /// In order.
+    /// Returns the role names in sorted order.
     public Set<String> names() {
         return usersByRole.keySet();
     }
@@ -56,7 +56,7 @@ public final class Roles {
         return roles;
     }
 
-    /// In order.
+    /// Returns all grants, ordered by role and then by user.
     public Stream<RoleGrant> grants() {
         return names().stream().flatMap(role -> users(role).stream().map(user -> new RoleGrant(role, user)));
     }

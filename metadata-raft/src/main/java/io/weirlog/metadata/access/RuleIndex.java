@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 
 /// One principal's rules, found by the name of a resource.
 ///
-/// Rules with a prefix are sorted by it, and each knows the longest other prefix that it begins with. All prefixes of a
-/// name are then on one chain, which begins at the last one that is not behind the name: a search and a few steps,
-/// however many there are.
+/// Prefix rules are sorted by prefix, and each links to the longest other prefix that it begins with. So all prefixes
+/// of a name lie on one chain, which starts at the greatest prefix that does not sort after the name. A lookup takes
+/// one binary search and a few steps along that chain.
 final class RuleIndex {
     private final Map<ResourceType, Patterns> byType = new EnumMap<>(ResourceType.class);
 
@@ -35,7 +35,7 @@ final class RuleIndex {
         }
     }
 
-    /// Of one type of resource.
+    /// The patterns of one resource type.
     private static final class Patterns {
         private static final int NONE = -1;
 
@@ -45,7 +45,7 @@ final class RuleIndex {
         /// @param shorter the place of the longest other prefix that this one begins with, or [#NONE]
         private record Prefixed(String prefix, int shorter, List<AccessRule> rules) {}
 
-        /// In the order of the patterns.
+        /// Adds a pattern's rules. Patterns must be added in sorted order.
         void add(ResourcePattern pattern, List<AccessRule> rules) {
             if (pattern.prefix()) {
                 int shorter = matching(prefixed.size() - 1, pattern.name());
@@ -75,7 +75,7 @@ final class RuleIndex {
             }
         }
 
-        /// The first on the chain from `place` on that `name` begins with.
+        /// Follows the chain from `place`, and returns the index of the first prefix that `name` begins with.
         private int matching(int place, String name) {
             int at = place;
             while (at != NONE && !name.startsWith(prefixed.get(at).prefix)) {
@@ -84,8 +84,8 @@ final class RuleIndex {
             return at;
         }
 
-        /// The last prefix that does not sort behind `name`: whatever lies between a prefix and a name that begins with
-        /// it begins with it, too.
+        /// Returns the index of the last prefix that does not sort after `name`. Its chain has all prefixes of `name`,
+        /// because any string that sorts between a name and its prefix also begins with that prefix.
         private int lastUpTo(String name) {
             int from = 0;
             int to = prefixed.size();

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/// All that decisions depend on: the rules by their principals, and the roles. A change of one principal's rules leaves
-/// the others', and all that was made of them.
+/// The inputs of authorization: the rules by principal, and the roles. Changing one principal's rules keeps the other
+/// principals' rules and cached indexes.
 final class RuleTable {
     static final RuleTable EMPTY = new RuleTable(TreePMap.empty(), TreePMap.empty(), Roles.EMPTY, 0);
 
@@ -21,10 +21,10 @@ final class RuleTable {
     private final Roles roles;
     private final int count;
 
-    /// Made when it is asked for first, by each thread that then finds none: they are all alike.
+    /// Created lazily. Racing threads may each create one, which is harmless because they are equivalent.
     private volatile @Nullable AccessDecisions decisions;
 
-    /// One principal's, at least one.
+    /// The rules of one principal; never empty.
     static final class PrincipalRules {
         private final TreePSet<AccessRule> rules;
         private volatile @Nullable RuleIndex index;

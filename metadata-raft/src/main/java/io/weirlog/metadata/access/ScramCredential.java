@@ -1,5 +1,5 @@
 package io.weirlog.metadata.access;
 
-/// What a broker needs to check a password, made of it by whoever set it. The password does not follow from it, but can
-/// be guessed at: it is as secret as the metadata.
+/// The SCRAM values with which a broker verifies a password, derived by the party that set it. They do not reveal the
+/// password, but allow offline guessing, so the metadata must be kept secret.
 public record ScramCredential(SecretBytes salt, int iterations, SecretBytes storedKey, SecretBytes serverKey) {}

@@ -1,6 +1,6 @@
 package io.weirlog.metadata.access;
 
-/// How a user proves to know the password without telling it (RFC 5802, RFC 7677).
+/// The SCRAM variants, by which users prove that they know a password without sending it (RFC 5802, RFC 7677).
 public enum ScramMechanism {
     SCRAM_SHA_256(32),
     SCRAM_SHA_512(64);

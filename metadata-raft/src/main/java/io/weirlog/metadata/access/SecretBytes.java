@@ -3,7 +3,7 @@ package io.weirlog.metadata.access;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/// Bytes that somebody's access depends on: never in a text, and compared in a time that tells nothing of them.
+/// Secret bytes, which are never printed and are compared in constant time.
 public final class SecretBytes {
     private final byte[] bytes;
 
@@ -23,7 +23,7 @@ public final class SecretBytes {
         return bytes.length;
     }
 
-    /// The same as [#equals].
+    /// Compares in constant time, as [#equals] does.
     public boolean isEqualTo(byte[] that) {
         return MessageDigest.isEqual(bytes, that);
     }

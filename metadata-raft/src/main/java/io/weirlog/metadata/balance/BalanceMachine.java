@@ -42,7 +42,7 @@ public final class BalanceMachine {
         record Warn(String message) implements Effect {}
     }
 
-    /// @param helps whether a plan works on the reason. Traffic drifts, so few plans are empty
+    /// @param helps whether a plan addresses the reason. A non-empty plan is not enough, because traffic drifts
     private record Trigger(String reason, List<BrokerId> removed, Predicate<BalancePlan.Planned> helps) {}
 
     private final Durations<BrokerId> fenced = new Durations<>();
@@ -183,8 +183,9 @@ public final class BalanceMachine {
                 .toList();
     }
 
-    /// A rebalance empties a dead broker if nothing is in its way, because it shows its progress, adapts its pace and
-    /// can be cancelled. It has one more timeout to itself. The healer does all the rest.
+    /// Handles overdue replicas. A rebalance empties a dead broker if nothing blocks it, because it shows its progress,
+    /// adapts its pace and can be cancelled. The healer leaves that broker to it for one more dead-broker timeout, and
+    /// replaces all other replicas.
     ///
     /// @return whether a rebalance was proposed
     private boolean heal(Input now, List<Effect> effects, List<Placement> placements) {

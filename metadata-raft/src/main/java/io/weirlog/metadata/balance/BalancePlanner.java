@@ -91,7 +91,7 @@ public final class BalancePlanner {
         }
         var replicas = largestFirst(full::contains);
         replicas.forEach(replica -> shed(replica, replica.sizeBytes));
-        // Each of the rest frees more than is needed, so the smallest goes.
+        // Each remaining replica frees more space than is needed, so move the smallest.
         replicas.reversed().forEach(replica -> shed(replica, 1));
     }
 

@@ -24,7 +24,7 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
         CLOSED,
         /// Is fenced, draining or silent, and keeps its replicas.
         AWAY,
-        /// Is to keep nothing.
+        /// Must give up all its replicas.
         LEAVING
     }
 

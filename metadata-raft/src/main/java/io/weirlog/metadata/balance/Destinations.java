@@ -19,8 +19,8 @@ final class Destinations {
                         .orElse(0));
     }
 
-    /// Returns the least loaded broker in the racks that have least of the partition. A large replica looks mostly at
-    /// bytes, a small one at counts.
+    /// Returns the least loaded broker in the racks with the fewest replicas of the partition. Load means mostly bytes
+    /// for a large replica, and mostly the replica count for a small one.
     OptionalInt best(Replica replica, IntPredicate allowed) {
         var best = OptionalInt.empty();
         int bestInRack = Integer.MAX_VALUE;

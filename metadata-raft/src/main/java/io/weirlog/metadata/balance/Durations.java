@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Remembers since when a condition has held for each of some things.
+/// Tracks, for each item, since when a condition has held without interruption.
 final class Durations<T> {
     private final Map<T, Long> sinceMillis = new LinkedHashMap<>();
 

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The replacements of offline replicas. Each partition is planned by itself, so one without a place stops no other.
+/// The replacements of offline replicas. Partitions are planned independently, so one without a destination does not
+/// block the others.
 ///
 /// @param moves those of the partitions with the fewest in-sync replicas first. The move of a partition that is being
 ///     reassigned leads from its present target to a new one

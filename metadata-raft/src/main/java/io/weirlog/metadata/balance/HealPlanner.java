@@ -122,7 +122,8 @@ final class HealPlanner {
                 .map(_ -> Obstacle.ADDED_REPLICA_AWAY);
     }
 
-    /// The metadata refuse a target that adds a broker out of service, so original replicas take such places back.
+    /// Substitutes original replicas for added brokers that are out of service, because the state machine would reject
+    /// such a target. Returns empty if there are too few original replicas.
     private Optional<List<BrokerId>> withoutAbsentAdditions(PartitionImage partition, List<BrokerId> target) {
         var spare = partition.settledReplicas().stream()
                 .filter(broker -> !target.contains(broker))

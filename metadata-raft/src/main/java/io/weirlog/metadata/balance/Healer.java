@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /// Replaces the replicas that have been offline for `balance.dead.broker.timeout`. It uses ordinary reassignments, so
 /// it needs no rebalance and waits for none. It keeps only times: each survey leads to a new [HealPlan].
 final class Healer {
-    /// The distance to a reading of the clock does not overflow.
+    /// A time in the distant past that can be subtracted from a clock reading without overflow.
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final Durations<ReplicaId> offline = new Durations<>();
@@ -94,7 +94,8 @@ final class Healer {
         warn(plan, effects);
     }
 
-    /// Counts each broker's copies that replace a replica out of sync. Other moves may never end, and take no turn.
+    /// Counts each broker's running copies that replace an out-of-sync replica. Other moves may never end, so they do
+    /// not count towards the limit.
     private Map<BrokerId, Integer> runningCopies(Input now) {
         var stalled = new HashSet<>(offline.since(now.millis() - now.settings().patienceMillis()));
         var busy = new HashMap<BrokerId, Integer>();

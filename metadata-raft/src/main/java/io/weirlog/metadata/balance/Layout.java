@@ -27,7 +27,7 @@ final class Layout {
         final long replicaBytesMax;
 
         boolean open;
-        /// Replicas that leave add nothing to it, so moves fit in any order.
+        /// The space left for new replicas. Departing replicas do not add to it, so moves fit in any order.
         long roomBytes;
 
         long sizeBytes;
@@ -46,7 +46,7 @@ final class Layout {
         }
     }
 
-    /// A partition. As an item it is its leadership.
+    /// A partition's placement. Moving it as a leveler item moves its leadership.
     static final class Placed extends Leveler.Item {
         final ClusterLoad.Partition partition;
         final int[] original;

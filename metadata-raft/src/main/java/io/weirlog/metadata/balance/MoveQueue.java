@@ -140,7 +140,7 @@ final class MoveQueue {
                 disks,
                 Comparator.comparingLong(
                         disk -> disk.roomBytes(now.settings().diskPercent()) - placed.getOrDefault(disk, 0L)));
-        // Empty replicas take turns too.
+        // The extra byte spreads empty replicas over the disks too.
         placed.merge(roomiest, move.sizeBytes() + 1, Long::sum);
         return Optional.of(new BalanceMachine.Placement(broker, move.partition(), roomiest.path()));
     }

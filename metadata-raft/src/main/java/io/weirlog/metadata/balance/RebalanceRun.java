@@ -114,7 +114,7 @@ final class RebalanceRun {
             this.done = rebalance.progress().done();
         }
 
-        /// Sorts the moves in flight, and returns whether one was given up.
+        /// Classifies the moves in flight as running, finished or obstructed. Returns whether any was abandoned.
         boolean settle() {
             queue.started(rebalance.inFlight());
             done = done.plus(disks.settle(now));

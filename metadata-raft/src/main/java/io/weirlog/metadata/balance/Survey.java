@@ -29,7 +29,7 @@ public record Survey(Map<BrokerId, Report> reports) {
     /// @param freeBytes without `disk.reserve`
     /// @param late whether it hangs, or has missed a deadline lately
     public record Disk(String path, long totalBytes, long freeBytes, boolean cordoned, boolean failed, boolean late) {
-        /// A disk gives replicas away once it is so much fuller than plans may make it.
+        /// A disk sheds replicas once it exceeds the planner's fill limit by this many percentage points.
         private static final int OVERFULL_PERCENT = 5;
 
         boolean isOpen() {

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
-/// Changes of users, tokens, rules and quotas, as they are asked for and as they come about.
+/// Encodes the requests and events that change users, tokens, roles, rules and quotas.
 final class AccessCodec {
     private static final StoredEnum<AccessRequest.Expected, AccessExpected> EXPECTED =
             new StoredEnum<>(AccessRequest.Expected.class, AccessExpected.class, "ACCESS_EXPECTED_");

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/// Files that appear whole or not at all, whenever the power fails (L7).
+/// Writes files atomically, so that a power failure never leaves a partial one (L7).
 public final class AtomicFile {
     private AtomicFile() {}
 
-    /// Writes `content` beside `file`, makes it durable, moves it into place and makes its name durable.
+    /// Writes `content` to a temporary file, syncs it, renames it to `file` and syncs the directory.
     public static void write(Path file, byte[] content) throws IOException {
         write(file, content, file.resolveSibling(file.getFileName() + ".tmp"));
     }

@@ -18,7 +18,7 @@ import io.weirlog.storage.v1.TopicDeletedEventRecord;
 import java.util.ArrayList;
 import java.util.Optional;
 
-/// Changes of the metadata as those who follow them get them: `EventRecord` of `weirlog.storage.v1`.
+/// Encodes metadata events for the nodes that follow them, as `EventRecord` of `weirlog.storage.v1`.
 public final class EventCodec {
     private static final String REASON_PREFIX = "ELECTION_REASON_";
 

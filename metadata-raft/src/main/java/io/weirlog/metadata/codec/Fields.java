@@ -132,7 +132,7 @@ final class Fields {
         return List.copyOf(brokers);
     }
 
-    /// Empty for the first level only, which is not written: so it was before there were others.
+    /// Returns empty for a range of only the first level, so that its encoding stays that of the first version.
     static Optional<FeatureRangeRecord> features(FeatureRange features) {
         return features.equals(FeatureRange.FIRST)
                 ? Optional.empty()

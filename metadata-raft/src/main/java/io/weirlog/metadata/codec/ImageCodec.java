@@ -129,7 +129,7 @@ final class ImageCodec {
         return record.build();
     }
 
-    /// @throws MalformedRecordException if the record's parts contradict each other, too
+    /// @throws MalformedRecordException if a field is invalid, or the fields contradict each other
     static PartitionImage image(int number, PartitionRecord record) throws MalformedRecordException {
         var replicas = Fields.brokers(record.getReplicasList());
         var inSync = Fields.brokers(record.getInSyncReplicasList());
@@ -137,7 +137,7 @@ final class ImageCodec {
             return new PartitionImage(
                     number,
                     replicas,
-                    // Shared where it can be: there may be 100,000 partitions.
+                    // Share equal lists to save memory: there may be 100,000 partitions.
                     inSync.equals(replicas) ? replicas : inSync,
                     record.hasLeader() ? Optional.of(leader(replicas, record.getLeader())) : Optional.empty(),
                     new LeaderEpoch(record.getLeaderEpoch()),
@@ -154,7 +154,7 @@ final class ImageCodec {
         }
     }
 
-    /// The very id among the replicas, so that no other is kept.
+    /// Returns the leader's instance from `replicas`, to avoid keeping a duplicate object.
     private static BrokerId leader(List<BrokerId> replicas, int number) throws MalformedRecordException {
         for (var replica : replicas) {
             if (replica.value() == number) {

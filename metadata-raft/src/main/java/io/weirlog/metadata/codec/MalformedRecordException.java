@@ -2,7 +2,7 @@ package io.weirlog.metadata.codec;
 
 import java.io.IOException;
 
-/// Bytes that are no record of ours: damaged, or written by a version that knows more.
+/// A record cannot be decoded, because it is corrupt or was written by a newer version.
 public final class MalformedRecordException extends IOException {
     private static final long serialVersionUID = 1;
 

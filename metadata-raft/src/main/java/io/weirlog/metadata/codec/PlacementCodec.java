@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Commands about who holds and who leads partitions.
+/// Encodes the commands for leader elections and reassignments.
 final class PlacementCodec {
     private PlacementCodec() {}
 

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
-/// The whole state as one checked piece. Integers are big-endian:
+/// Encodes the whole state as one checksummed snapshot. Integers are big-endian:
 ///
 /// ```
 ///  0        8         12        16             24

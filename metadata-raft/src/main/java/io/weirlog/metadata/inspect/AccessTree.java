@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Who may do what as plain maps, lists, texts and numbers. Nothing by which somebody could log in, or guess a
-/// password, is among them.
+/// Converts users, tokens, roles, rules and quotas to plain maps, lists, strings and numbers. It omits everything that
+/// could be used to log in or to guess a password.
 final class AccessTree {
     private AccessTree() {}
 

@@ -24,8 +24,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/// The files of a voter: its newest good snapshot, and its log. They may be read while the node runs: what it is just
-/// writing is left out.
+/// Reads a voter's snapshots and Raft log. This is safe while the node runs: partly written entries are skipped.
 public final class MetadataFiles {
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.(\\d{1,18})_(\\d{1,18})");
 
@@ -100,7 +99,7 @@ public final class MetadataFiles {
         return logFiles;
     }
 
-    /// Who votes, by the newest word on this node's disk.
+    /// Returns the latest voter configuration on this node's disk.
     Optional<Entry.Voters> voters() throws IOException {
         var newest = RaftLogFile.keptVoters(current());
         for (var file : logFiles) {
@@ -134,7 +133,7 @@ public final class MetadataFiles {
         void accept(Map<String, Object> line) throws IOException;
     }
 
-    /// Tells what is there, a line for each thing: the snapshots, then the log's entries.
+    /// Emits one line for each snapshot, and then one for each log entry or damaged region.
     public void dump(LineConsumer lines) throws IOException {
         for (var snapshot : snapshots()) {
             lines.accept(MetadataTree.snapshotLine(snapshot.file(), snapshot.index(), snapshot.load()));
@@ -150,7 +149,7 @@ public final class MetadataFiles {
         }
     }
 
-    /// @param term of the entry `index`, the last one that it has
+    /// @param term the term of the snapshot's last entry, which is at `index`
     record Snapshot(Path file, long index, long term) {
         Optional<MetadataState> load() throws IOException {
             try {
@@ -183,20 +182,20 @@ public final class MetadataFiles {
     ///
     /// @param index of that entry
     /// @param hash equal on all voters at the same index (M2)
-    /// @param uncertainEntries entries behind it of which this disk alone cannot tell whether they were committed
+    /// @param uncertainEntries the number of later entries, which this disk alone may not prove to be committed
     public record Known(long index, String hash, long uncertainEntries, MetadataImage image) {
         /// The whole state as plain maps, lists, texts and numbers.
         public Map<String, Object> tree() {
             return MetadataTree.of(index, image);
         }
 
-        /// The same, a line for each thing.
+        /// Returns one line for each node, topic, partition, user, token, role, rule and quota.
         public List<Map<String, Object>> lines() {
             return MetadataTree.lines(image);
         }
     }
 
-    /// What a running node sent of its metadata: a snapshot as on disk.
+    /// Decodes a snapshot that a running node has exported. It has the same format as on disk.
     public static Known exported(byte[] snapshot) throws MetadataFilesException {
         try {
             var state = SnapshotCodec.decode(snapshot);
@@ -209,7 +208,7 @@ public final class MetadataFiles {
     /// Replays snapshot and log.
     ///
     /// @param at the entry to stop at; absent: the last that is known to be committed
-    /// @throws MetadataFilesException if the files do not tell the state there
+    /// @throws MetadataFilesException if the state at that entry cannot be rebuilt from the files
     public Known replay(OptionalLong at) throws IOException, MetadataFilesException {
         var entries = new ArrayList<Entry>();
         for (var file : logFiles) {
@@ -264,7 +263,8 @@ public final class MetadataFiles {
         return new Start(-1, MetadataState.EMPTY);
     }
 
-    /// A single voter commits what it writes. With others, only what some later entry says is certain.
+    /// Returns the last index known to be committed. A sole voter commits all that it writes. With several voters, only
+    /// a commit index that is recorded in a later entry is certain.
     private long committed(List<Entry> entries, long lastIndex) throws IOException {
         if (voters().map(Entry.Voters::isSole).orElse(true)) {
             return lastIndex;

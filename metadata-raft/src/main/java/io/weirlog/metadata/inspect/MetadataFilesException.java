@@ -1,6 +1,6 @@
 package io.weirlog.metadata.inspect;
 
-/// The files do not tell what they were asked for. The message says why, and what to do where something can be done.
+/// The metadata files cannot be read or changed as requested. The message gives the reason and any remedy.
 public final class MetadataFilesException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -22,8 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Metadata as plain maps, lists, texts and numbers, whose order is always the same: what a program needs to print
-/// them, as JSON or otherwise.
+/// Converts metadata to plain maps, lists, strings and numbers in a stable order, for printing as JSON or otherwise.
 public final class MetadataTree {
     private MetadataTree() {}
 

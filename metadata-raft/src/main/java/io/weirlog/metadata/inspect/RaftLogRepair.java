@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/// Cuts the torn end of a single voter's log, on request and after keeping a copy.
+/// Truncates the torn tail of a sole voter's log on request, after saving a copy.
 ///
-/// A single voter answers a command only when it is synced, and a write that was torn by a loss of power was not: so
-/// the torn end holds nothing that was answered. A voter among several is never cut: it may have told the others that
-/// it holds an entry, and must not forget it. There the remedy is to remove and to add it again.
+/// A sole voter acknowledges a command only after syncing it, so a write that a power failure tore was never
+/// acknowledged. The repair refuses a voter that has peers, because it may have acknowledged the entry to them and must
+/// not forget it. Such a voter must be removed and added again.
 public final class RaftLogRepair {
     private RaftLogRepair() {}
 
@@ -27,7 +27,7 @@ public final class RaftLogRepair {
         record Cut(Path file, long position, long bytes, Optional<Path> copy) implements Result {}
     }
 
-    /// @param dryRun whether only to tell what would be cut
+    /// @param dryRun whether to only report what would be truncated
     /// @throws MetadataFilesException if this log must not be cut; nothing was changed
     public static Result repair(Path folder, boolean dryRun) throws IOException, MetadataFilesException {
         return StoppedNode.change(folder, metadata -> {
@@ -72,7 +72,7 @@ public final class RaftLogRepair {
         }
     }
 
-    /// Not beside the log: Ratis would take it for a part of that.
+    /// Returns a path for the copy outside the log's directory, where Ratis would mistake it for a segment.
     private static Path unusedName(Path metadata, Path file) {
         for (int number = 1; ; number++) {
             var name = metadata.resolve("torn-" + number + "-" + file.getFileName());

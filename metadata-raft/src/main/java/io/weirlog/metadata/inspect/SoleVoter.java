@@ -21,21 +21,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/// Lets a controller go on alone when the majority is lost for good. By an entry at the end of its log it is the
-/// only one that votes, and all that it holds is committed. Changes that only the others had are lost.
-/// The term leaps, which shuts the former voters out ([VoterHistory]). From feature level 4 on, a second entry opens a
-/// recovery.
+/// Lets a controller continue alone after the permanent loss of the majority. It appends an entry that makes it the
+/// only voter, which commits its whole log. Changes that only the others had are lost. The term leaps, which shuts the
+/// former voters out ([VoterHistory]). From feature level 4 on, a second entry opens a recovery.
 public final class SoleVoter {
     private SoleVoter() {}
 
-    /// @param voter who votes alone
-    /// @param former all who voted before
+    /// @param voter the remaining voter
+    /// @param former the voters before the change
     /// @param index of the last entry that it holds
     /// @param term of that entry
     /// @param recovers whether the cluster starts with an open recovery
     public record Result(BrokerId voter, List<BrokerId> former, long index, long term, boolean recovers) {}
 
-    /// @param dryRun whether only to tell what would come of it
+    /// @param dryRun whether to only report the result, without changing anything
     /// @throws MetadataFilesException if it cannot go on alone; nothing was changed
     public static Result make(Path folder, boolean dryRun) throws IOException, MetadataFilesException {
         return StoppedNode.change(folder, metadata -> make(metadata, MetadataFiles.open(metadata), dryRun));
@@ -74,7 +73,7 @@ public final class SoleVoter {
         var opening = opening(image);
         if (!dryRun && (!voters.isSole() || opening.isPresent() || VoterMark.FORCING.isIn(metadata))) {
             VoterMark.FORCING.set(metadata);
-            // The repair command refuses one of several voters, and the others can no longer replace this one.
+            // Truncate a torn tail here: the repair command refuses a voter with peers, and they cannot restore it.
             var _ = RaftLogRepair.cutTornEnd(metadata, files, false);
             var sole = new RaftLogFile.Entry.Voters(index + 1, term, List.of(voter), List.of(), Map.of(voter, address));
             RaftLogFile.appendSoleVoter(files.current(), last, sole, opening);

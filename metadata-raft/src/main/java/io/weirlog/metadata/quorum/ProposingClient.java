@@ -19,10 +19,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Proposes again and again until the quorum answers, time is up, or nobody is there to answer. That is safe even
-/// where an attempt may have been applied: the machine answers a request it has seen as it did the first time.
+/// Retries each proposal until the quorum replies, the timeout expires, or an outage or overload is reported. Retrying
+/// is safe even if an attempt was applied, because the state machine answers a duplicate with the original reply.
 public final class ProposingClient implements MetadataClient, AutoCloseable {
-    /// As many as Raft takes at once.
+    /// The limit on proposals in flight, equal to Ratis' limit on pending requests.
     static final int UNDER_WAY_MAX = 4096;
 
     private static final Backoff BACKOFF = new Backoff(20, 160);
@@ -37,8 +37,8 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
     private final Set<Proposal> underWay = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /// One command on its way. Its attempts follow one another. Locked, so that an attempt that is about to
-    /// begin and an end that is about to be told agree on whether the command may be applied.
+    /// One command in flight, whose attempts run one after another. It is synchronized so that no attempt can begin
+    /// after the proposal has been reported as not applied.
     private static final class Proposal {
         final byte[] command;
         final CompletableFuture<MetadataReply> result = new CompletableFuture<>();
@@ -53,7 +53,7 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
             this.command = command;
         }
 
-        /// Whether there is still an attempt to be made.
+        /// Begins an attempt, or returns false if the proposal has already ended.
         synchronized boolean beginAttempt() {
             underWay = !ended;
             return underWay;
@@ -65,7 +65,7 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
             trouble = reason;
         }
 
-        /// Before the next attempt; longer each time.
+        /// Returns the backoff before the next attempt.
         synchronized long pauseMillis() {
             return BACKOFF.millis(retries++);
         }
@@ -83,12 +83,12 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
         }
     }
 
-    /// @param timeout how long a proposal may take before its outcome is given up on
+    /// @param timeout how long to wait for the outcome of a proposal
     public ProposingClient(Submitter submitter, Duration timeout, Executor executor) {
         this(submitter, timeout, executor, Optional::empty);
     }
 
-    /// @param outage why nobody can answer right now; as long as it says so, proposals fail at once
+    /// @param outage supplies the reason for a current outage of the quorum, if any; proposals fail at once during one
     public ProposingClient(
             Submitter submitter, Duration timeout, Executor executor, Supplier<Optional<String>> outage) {
         this.submitter = submitter;

@@ -55,7 +55,7 @@ final class QuorumDirectory implements AutoCloseable {
         }
     }
 
-    /// What `directory` says of its node, looked at without opening it.
+    /// Returns the state that an earlier run left in `directory`, without taking its lock.
     static PreviousVoterState formerState(Path directory) throws IOException {
         var file = directory.resolve("identity");
         if (!Files.exists(file)) {
@@ -98,7 +98,7 @@ final class QuorumDirectory implements AutoCloseable {
         return config.directory().resolve("raft");
     }
 
-    /// Whether this folder began empty, to be added to a quorum that was there.
+    /// Whether this node started empty to join an existing quorum, rather than as an initial voter.
     boolean joined() {
         return membership == Membership.JOINED;
     }
@@ -108,7 +108,7 @@ final class QuorumDirectory implements AutoCloseable {
         write(true);
     }
 
-    /// Remembers that the quorum removed this voter, so that it does not come back with what it has.
+    /// Records that the quorum removed this voter, so that it cannot restart with its stale state.
     void removed() throws IOException {
         membership = Membership.REMOVED;
         write(true);
@@ -151,7 +151,7 @@ final class QuorumDirectory implements AutoCloseable {
             throw refused(Reason.FOLDER_OF_OTHER_NODE, whose, "");
         }
         if (!identity.formatted()) {
-            // Its first start did not get far: how it begins is decided anew.
+            // The first start ended before the Raft directory was ready, so use the current configuration.
             write(false);
             return;
         }

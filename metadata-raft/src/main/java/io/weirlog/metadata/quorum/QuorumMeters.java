@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/// How the quorum is doing, as this member sees it. What only the active controller knows is NaN elsewhere.
+/// This member's metrics of the quorum. Values that only the active controller knows are NaN on the other nodes.
 final class QuorumMeters implements AutoCloseable {
     private final MeterRegistry registry;
     private final RatisNode node;
@@ -76,7 +76,7 @@ final class QuorumMeters implements AutoCloseable {
         roles = status.subscribe(this::roleChanged);
     }
 
-    /// The voters are looked up anew with each change of roles; between those, they are asked for by their ids.
+    /// Registers gauges for new voters at each role change. Each gauge looks its voter up by id when it is read.
     private void roleChanged(QuorumRole role) {
         if (role instanceof QuorumRole.Active) {
             activations.increment();

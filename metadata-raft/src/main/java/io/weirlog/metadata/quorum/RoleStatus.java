@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The member's role, to be asked for, waited for and listened to. Listeners run on a thread of their own, so
-/// that none can hold up an election.
+/// Tracks the member's role for waiting threads and listeners. Listeners run on a dedicated thread, so that none can
+/// delay an election.
 final class RoleStatus implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RoleStatus.class);
 

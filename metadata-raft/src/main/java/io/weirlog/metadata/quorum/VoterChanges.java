@@ -70,7 +70,7 @@ final class VoterChanges {
         return alone(change, VoterRules.SILENCE_MAX.toMillis());
     }
 
-    /// @param waitMillisMax for the first answers of the voters, right after an election
+    /// @param waitMillisMax how long to wait for the voters' first responses after an election
     private CompletableFuture<MembershipResult> alone(Change change, long waitMillisMax) {
         var quorum = node.describe();
         if (waitMillisMax > 0 && VoterRules.awaitsFirstAnswer(quorum)) {
@@ -93,7 +93,8 @@ final class VoterChanges {
         }
     }
 
-    /// A leader that removes itself would leave the rest to find that out by their timeouts.
+    /// Transfers leadership to the most up-to-date healthy voter. If a leader removed itself instead, the others would
+    /// notice only after their election timeouts.
     private CompletableFuture<MembershipResult> handOver(QuorumDescription quorum) {
         var heir = quorum.voters().stream()
                 .filter(voter -> !voter.id().equals(quorum.self()) && VoterRules.isWell(voter))

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/// Whose folder it is: text, so that people can read it, with a checksum, so that damage is noticed.
+/// The identity file of a metadata directory. It is human-readable text with a checksum that detects corruption.
 ///
 /// ```
 /// weirlog-metadata-voter 1
@@ -19,16 +19,16 @@ import java.util.zip.CRC32C;
 /// crc32c=0a1b2c3d
 /// ```
 ///
-/// @param formatted whether the Raft folder was made once. From then on it must be there: made anew, this voter
-///     would have forgotten its votes and what it acknowledged.
+/// @param formatted whether the Raft directory has been created. From then on it must exist: with a new one, this voter
+///     would forget its votes and the entries that it acknowledged.
 record VoterIdentity(UUID clusterId, BrokerId nodeId, boolean formatted, Membership membership) {
-    /// How this folder came into the quorum, and whether it has left it.
+    /// How this node entered the quorum, or that it has left it.
     enum Membership {
-        /// One of those who formed it.
+        /// The node is one of the initial voters.
         FORMED,
-        /// Began empty, to be added to a quorum that was there. Whether that has happened, the log tells.
+        /// The node started empty to join an existing quorum. The log shows whether it has been added.
         JOINED,
-        /// The quorum removed it: what it holds is of the past.
+        /// The node was removed from the quorum, so its state is stale.
         REMOVED
     }
 
@@ -52,7 +52,7 @@ record VoterIdentity(UUID clusterId, BrokerId nodeId, boolean formatted, Members
         return (text + "crc32c=" + crc(text) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /// What [#encode] wrote; empty if the bytes are anything else.
+    /// Parses the output of [#encode]. Returns empty if the format or the checksum is wrong.
     static Optional<VoterIdentity> decode(byte[] bytes) {
         var fields = TEXT.matcher(new String(bytes, StandardCharsets.UTF_8));
         if (!fields.matches() || !crc(fields.group(1)).equals(fields.group(6))) {

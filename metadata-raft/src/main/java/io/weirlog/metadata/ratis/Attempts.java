@@ -5,11 +5,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientRequest;
 
-/// The commands under way from this node, and which of them have reached the log.
+/// Tracks this node's commands in flight, and which of them have been appended to the log.
 ///
-/// Ratis answers "not the leader" both to a command that it turned away and to one that it appended before it
-/// stepped down; only the first is certain not to be applied. The state machine sees every append, so it can
-/// tell them apart.
+/// Ratis answers "not the leader" both to a command that it rejected and to one that it appended before stepping down.
+/// Only the first is certain not to be applied. The state machine sees every append, so it can distinguish the two.
 final class Attempts {
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
@@ -32,7 +31,7 @@ final class Attempts {
         }
     }
 
-    /// Whether the attempt got as far as the log.
+    /// Ends the attempt, and returns whether it reached the log.
     boolean end(long callId) {
         return Boolean.TRUE.equals(appendedByCallId.remove(callId));
     }

@@ -1,6 +1,7 @@
 package io.weirlog.metadata.ratis;
 
-/// Decides a voter's election timeout. On starved machines a fixed one ends each term before its leader is heard.
+/// Adapts a voter's election timeout. On overloaded machines a fixed timeout would end each term before the new
+/// leader's first heartbeat arrives.
 ///
 /// | event                                                     | timeout                               |
 /// |-----------------------------------------------------------|---------------------------------------|
@@ -29,7 +30,7 @@ final class ElectionBackoff {
         this.ledSinceMillis = nowMillis;
     }
 
-    /// Returns the timeout from now on, which lets the other voters stand for election first.
+    /// Raises the timeout to its maximum, so that other voters stand for election first, and returns it.
     int standBack(long nowMillis) {
         factor = FACTOR_MAX;
         ledSinceMillis = nowMillis;

@@ -7,17 +7,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Makes durable what a former process left behind. Ratis counts all that it reads at its start as synced, and
-/// would acknowledge it. But a process that was killed may not have synced its last entries, and after a sync that
-/// failed the system may show entries that the disk does not have.
+/// Makes the writes of the previous process durable. Ratis treats everything that it reads at startup as synced, and
+/// would acknowledge it. But a killed process may not have synced its last entries, and after a failed sync the page
+/// cache may hold entries that the disk lacks.
 final class FormerWrites {
-    /// Ratis takes `log_inprogress_7.tmp` for a segment too, and would not start where one was left behind.
+    /// This name must not resemble a segment's: Ratis would read a leftover `log_inprogress_7.tmp` and fail to start.
     private static final String TEMPORARY = "rewritten.tmp";
 
     private FormerWrites() {}
 
-    /// To be called before Ratis opens the log. A sync that failed leaves nothing to be synced again, so the open
-    /// segment is written anew.
+    /// Syncs the log and the votes. Call this before Ratis opens the log. The open segment is rewritten, because a
+    /// failed sync leaves no dirty pages for a second sync to write.
     ///
     /// @param current Ratis' directory of the log and the votes, which need not exist
     static void makeDurable(Path current) throws IOException {
@@ -37,7 +37,7 @@ final class FormerWrites {
         AtomicFile.syncDirectory(current);
     }
 
-    /// Puts `content` in the place of a segment, or of none.
+    /// Atomically creates or replaces `segment` with `content`.
     static void write(Path segment, byte[] content) throws IOException {
         AtomicFile.write(segment, content, temporary(segment));
     }
@@ -46,7 +46,7 @@ final class FormerWrites {
         return segment.resolveSibling(TEMPORARY);
     }
 
-    /// Syncs everything below `directory`, names included.
+    /// Syncs `directory` and all files and directories below it.
     static void syncTree(Path directory) throws IOException {
         try (var entries = Files.newDirectoryStream(directory)) {
             for (var entry : entries) {

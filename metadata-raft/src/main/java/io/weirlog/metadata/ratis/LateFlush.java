@@ -22,7 +22,7 @@ final class LateFlush {
     private long waitMillis;
     private OptionalLong othersMillis = OptionalLong.empty();
 
-    /// What a voter knows of the logs.
+    /// A voter's view of its own log and of the other voters' progress.
     ///
     /// @param flushedEnd one past the last entry on its own disk
     /// @param matchEnds of all other voters; empty unless it leads
@@ -34,7 +34,7 @@ final class LateFlush {
 
     /// Returns the voter to hand over to now, if any.
     ///
-    /// @param elapsedMillis since the last call, without the time in which the process stood still
+    /// @param elapsedMillis the time since the last call, excluding pauses of the process
     Optional<BrokerId> step(long elapsedMillis, Sight sight) {
         if (sight.flushedEnd() >= timedEnd || sight.logEnd() < timedEnd) {
             timedEnd = sight.logEnd() > sight.flushedEnd() ? sight.logEnd() : 0;

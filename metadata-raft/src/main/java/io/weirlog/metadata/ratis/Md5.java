@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.apache.ratis.io.MD5Hash;
 
-/// The checksum by which Ratis compares a snapshot it sends. Our own, stronger one is in the file.
+/// Computes the MD5 with which Ratis verifies a transferred snapshot. The snapshot file also has its own checksum.
 final class Md5 {
     private Md5() {}
 

@@ -68,7 +68,7 @@ final class MeterGroup implements RatisMetricRegistry {
             counter.increment((double) n);
         }
 
-        /// Ratis never does; a counter of events cannot.
+        /// Does nothing: Ratis never decrements, and Micrometer's counters cannot.
         @Override
         public void dec(long n) {}
 

@@ -6,12 +6,12 @@ import io.weirlog.metadata.core.Applied;
 import io.weirlog.metadata.core.MetadataState;
 import java.io.IOException;
 
-/// Told of what happens to a quorum member. No call may block: they come from Ratis' own threads.
+/// Receives the events of a quorum member. Callbacks run on Ratis' own threads and must not block.
 public interface NodeListener {
     /// The Raft folder exists. Called at every start, before this node votes.
     void storageReady() throws IOException;
 
-    /// The state is that of a snapshot, whatever it was before. In the order of the log with [#applied].
+    /// A snapshot has replaced the state. Calls of this method and [#applied] arrive in log order.
     void restored(MetadataState state);
 
     /// One command was committed and applied. In the order of the log.
@@ -22,9 +22,10 @@ public interface NodeListener {
 
     void roleChanged(QuorumRole role);
 
-    /// This member stopped because the quorum removed it: that was asked for, and is no failure.
+    /// This member has stopped because it was removed from the quorum on request. This is not a failure.
     ///
-    /// @param forGood it says so in this member's log; otherwise it was away, and another told it
+    /// @param forGood true if this member's own log records the removal; false if it was offline and learned of the
+    ///     removal from another voter
     void removed(boolean forGood);
 
     /// This member stopped by itself and will not come back.

@@ -13,13 +13,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
-/// Closes the Raft port to all but the voters' own protocol. Ratis also offers its client and administration
-/// protocols there, by which anyone who reaches the port could write to the log past every check of ours; we
-/// call those in process.
+/// Restricts the Raft port to the protocol between voters. Ratis also serves its client and admin protocols there,
+/// which would let anyone who reaches the port write to the log unchecked. Weirlog calls those only in process.
 final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
     private static final Set<String> ALLOWED = Set.of("ratis.grpc.RaftServerProtocolService");
 
-    /// Connections whose other end has vanished without a word are closed.
+    /// The idle time before a keepalive ping, which detects peers that vanished without closing the connection.
     private static final int ASKED_AFTER_SECONDS = 10;
 
     private static final int ANSWER_SECONDS_MAX = 10;
@@ -27,7 +26,7 @@ final class PeersOnly implements GrpcServices.Customizer, ServerInterceptor {
     private final Optional<QuorumTls> tls;
     private final VoterRequests requests;
 
-    /// @param requests what voters say goes through it
+    /// @param requests intercepts all messages from other voters
     PeersOnly(Optional<QuorumTls> tls, VoterRequests requests) {
         this.tls = tls;
         this.requests = requests;

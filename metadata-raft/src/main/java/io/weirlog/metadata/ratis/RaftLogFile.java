@@ -33,15 +33,15 @@ import org.jspecify.annotations.Nullable;
 ///            |<- what the CRC covers>|
 /// ```
 ///
-/// @param entries all that are whole, in the order of their indices
+/// @param entries the intact entries before any damage, in index order
 /// @param end the position after the last of them
-/// @param damage what follows there and is neither an entry nor zeros
+/// @param damage the bytes from `end` on, if they are neither an entry nor zeros
 public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Damage> damage) {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CRC_BYTES = Integer.BYTES;
     private static final int VARINT_BYTES_MAX = 5;
 
-    /// Every entry has a term, and it comes first: so what cannot be an entry costs no checksum.
+    /// The protobuf tag of the term, with which every entry begins. Checking it first saves checksums over garbage.
     private static final byte TAG_OF_TERM = 0x08;
 
     public RaftLogFile {
@@ -58,7 +58,7 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         record Command(long index, long term, ByteBuffer bytes) implements Entry {}
 
         /// @param voters from this entry on
-        /// @param leaving those who still vote beside them, while the change is under way
+        /// @param leaving the old voter set, which also votes while the change is in progress (joint consensus)
         /// @param addresses where each of the voters is reached
         record Voters(
                 long index, long term, List<BrokerId> voters, List<BrokerId> leaving, Map<BrokerId, String> addresses)
@@ -74,20 +74,20 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
     }
 
     /// @param bytes from `position` to the last byte that is not zero
-    /// @param entriesBehind how many whole entries can be found behind it: with any, it is no torn end
+    /// @param entriesBehind the number of intact entries after the damage; if there are any, it is not a torn write
     public record Damage(long position, long bytes, String problem, int entriesBehind) {}
 
-    /// Whether the log goes on in this file.
+    /// Whether this is the open segment, to which Ratis appends.
     public boolean isOpen() {
         return String.valueOf(file.getFileName()).startsWith(RaftLogNames.OPEN);
     }
 
-    /// Whether `name` is that of a file of the log, the last one included.
+    /// Whether `name` is the name of a closed or open log segment.
     public static boolean isName(String name) {
         return RaftLogNames.isName(name);
     }
 
-    /// The index of the first entry of the file of that name.
+    /// Returns the index of a segment's first entry, parsed from its file name.
     public static long firstIndex(Path file) {
         return RaftLogNames.firstIndexOf(String.valueOf(file.getFileName()));
     }
@@ -131,7 +131,8 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         return length;
     }
 
-    /// A CRC may end in zeros, so the last entry may reach beyond the last byte that is none.
+    /// Reads the next entry, or returns null if it is invalid. A CRC may end in zeros, so the last entry may extend
+    /// beyond the file's last non-zero byte.
     private static @Nullable Entry next(byte[] data, ByteBuffer bytes) {
         int start = bytes.position();
         int length = 0;
@@ -211,8 +212,7 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         return new BrokerId(Integer.parseInt(peer.getId().toStringUtf8()));
     }
 
-    /// Appends an entry by which `voter` is the only one that votes, and then a command. A crash leaves both or
-    /// neither.
+    /// Appends the single-voter configuration `sole`, and then `command` if present. A crash leaves both or neither.
     ///
     /// @param current Ratis' directory of the log
     /// @param last the file of the last entry, if it is still written to; otherwise a new one begins
@@ -254,7 +254,8 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
                 ByteBuffer.allocate(CRC_BYTES).putInt((int) crc.getValue()).array());
     }
 
-    /// The voters that Ratis keeps beside the log, from which they may be gone; empty if there is no such file.
+    /// Returns the voters in Ratis' configuration file, which outlasts purged log entries. Empty if the file is
+    /// missing.
     public static Optional<Entry.Voters> keptVoters(Path directory) throws IOException {
         var file = directory.resolve("raft-meta.conf");
         if (!Files.exists(file)) {

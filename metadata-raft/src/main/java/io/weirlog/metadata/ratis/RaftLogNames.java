@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /// The files of Ratis' log, `log_FIRST-LAST` and `log_inprogress_FIRST`.
 final class RaftLogNames {
-    /// How the name of the file begins that is still written to.
+    /// The file name prefix of the open segment.
     static final String OPEN = "log_inprogress_";
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d{1,18})(?:-\\d+)?");
@@ -19,7 +19,7 @@ final class RaftLogNames {
         return SEGMENT.matcher(name).matches();
     }
 
-    /// The index of the first entry of the file `name`, which is that of a log file.
+    /// Returns the index of a segment's first entry, parsed from its file name.
     static long firstIndexOf(String name) {
         var segment = SEGMENT.matcher(name);
         if (!segment.matches()) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Chooses TLS or plain text for each connection to the Raft port by its first byte, and reports failed handshakes.
 /// Ratis itself offers only one of the two, and reports nothing.
 final class RaftPortNegotiator implements ProtocolNegotiator {
-    /// A resumed session skips the check of the certificate, and so its replacement. Ratis' default is a day.
+    /// Limits TLS session resumption, which skips certificate checks and would miss a replaced certificate. Ratis'
+    /// default is a day.
     private static final int SESSION_SECONDS_MAX = 1;
 
     private final ProtocolNegotiator secure;

@@ -2,7 +2,7 @@ package io.weirlog.metadata.ratis;
 
 import org.apache.ratis.util.ExitUtils;
 
-/// What Ratis does to a whole process, undone once per process: it is a guest in ours.
+/// Disables Ratis' process-wide side effects, once per process: exiting the JVM and handling uncaught exceptions.
 final class RatisEnvironment {
     static {
         // Loading ExitUtils makes it the process's handler of uncaught exceptions, and that one ends the process.
@@ -14,6 +14,6 @@ final class RatisEnvironment {
     private RatisEnvironment() {}
 
     static void prepare() {
-        // Loading the class did it.
+        // The static initializer does the work.
     }
 }

@@ -38,7 +38,7 @@ import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Who votes: asked of Ratis, and changed through it.
+/// Reads and changes the voter set through Ratis, and transfers leadership.
 final class RatisMembership {
     /// How often the leader's followers are read again if they change meanwhile.
     private static final int READS_MAX = 5;
@@ -50,7 +50,7 @@ final class RatisMembership {
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
 
-    /// @param answers where answers are passed on: Ratis' threads may hold locks
+    /// @param answers completes the returned futures, because Ratis' threads may hold locks
     RatisMembership(RaftServer server, RaftGroupId groupId, RaftPeerId ownId, Executor answers) {
         this.server = server;
         this.groupId = groupId;
@@ -117,7 +117,8 @@ final class RatisMembership {
 
     private record Follower(String address, Progress progress) {}
 
-    /// Empty unless this node leads. Ratis gives its parts one by one, and they may change in between.
+    /// Returns each member's progress, or nothing unless this node leads. Retries inconsistent reads, because Ratis
+    /// exposes the values through separate calls.
     private Map<RaftPeerId, Follower> progress(RaftServer.Division division, long logEnd) {
         for (int read = 1; read <= READS_MAX; read++) {
             var matching = division.getInfo().getFollowerMatchIndices();
@@ -201,9 +202,9 @@ final class RatisMembership {
         return cause;
     }
 
-    /// Lets `heir` lead in place of this node.
+    /// Transfers leadership from this node to `heir`.
     ///
-    /// @return whether it does
+    /// @return whether the transfer succeeded
     CompletableFuture<Boolean> handOver(BrokerId heir, Duration timeout) {
         return transfer(peerId(heir), timeout);
     }

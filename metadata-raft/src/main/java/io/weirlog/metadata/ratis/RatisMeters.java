@@ -77,7 +77,7 @@ public abstract class RatisMeters extends MetricRegistries {
         groups.clear();
     }
 
-    /// Reporting is the registries' own business.
+    /// Does nothing, because Micrometer's registries do their own reporting.
     @Override
     public void addReporterRegistration(
             Consumer<RatisMetricRegistry> reporterRegistration, Consumer<RatisMetricRegistry> stopReporter) {}

@@ -70,16 +70,15 @@ public final class RatisNode implements AutoCloseable {
     private final VoterConnections connections;
     private final VoterRequests requests;
     private final VoterWatch watch;
-    /// Ratis answers while it holds locks, and waits for other threads of its own when it is asked: who asks again
-    /// from within an answer would stop this member for good. So answers are passed on here, in their order. The
-    /// thread ends by itself.
+    /// Delivers Ratis' replies in order, outside its threads. Ratis replies while it holds locks, and a new request
+    /// waits for its other threads, so a request from within a callback would deadlock. The thread exits when idle.
     private final ThreadPoolExecutor answers;
 
     private RatisNode(
             QuorumConfig config, Path raftDirectory, boolean joins, MeterRegistry meters, NodeListener listener)
             throws IOException {
         this.config = config;
-        // Only what a first start begins with: whoever joins knows nobody, and whoever has a log follows that.
+        // These peers apply only to the first start. A joining node has none, and an existing log overrides them.
         this.group = RaftGroup.valueOf(
                 RaftGroupId.valueOf(config.clusterId()),
                 joins
@@ -122,7 +121,7 @@ public final class RatisNode implements AutoCloseable {
                 .setServerId(ownId)
                 .setGroup(group)
                 .setStateMachine(machine)
-                // Makes the folder only where none is; that one was lost is found out before.
+                // Creates the directory only if it is missing. QuorumDirectory has already ruled out a lost one.
                 .setOption(StartupOption.RECOVER)
                 .setProperties(RatisSettings.of(config, raftDirectory))
                 .setParameters(parameters)
@@ -158,7 +157,7 @@ public final class RatisNode implements AutoCloseable {
         }
     }
 
-    /// Stops taking part at once; the files stay as they are, for whoever looks for the cause.
+    /// Halts this member at once, and leaves its files unchanged for diagnosis.
     private void diverged(StateDivergedException cause, NodeListener listener) {
         LOG.error("{}", cause.getMessage());
         machine.expectClose();
@@ -200,7 +199,7 @@ public final class RatisNode implements AutoCloseable {
         return new QuorumStartException(Reason.FAILED, "the metadata quorum cannot start: " + causes.getLast(), error);
     }
 
-    /// Ratis tells damage by many kinds of exceptions; they have in common where they come from.
+    /// Ratis reports corruption with many exception types, so this also checks where the exception was thrown.
     private static boolean isLogDamage(Throwable cause) {
         return cause instanceof ChecksumException
                 || cause instanceof CorruptedFileException
@@ -223,7 +222,7 @@ public final class RatisNode implements AutoCloseable {
         return machine.snapshotFile();
     }
 
-    /// What this member is right now.
+    /// Returns this member's current role.
     public QuorumRole role() {
         try {
             return Roles.of(server.getDivision(group.getGroupId()));
@@ -285,9 +284,9 @@ public final class RatisNode implements AutoCloseable {
         return membership.set(current, next);
     }
 
-    /// Lets `heir` lead in place of this node.
+    /// Transfers leadership from this node to `heir`.
     ///
-    /// @return whether it does; completes normally
+    /// @return whether the transfer succeeded; never completes exceptionally
     public CompletableFuture<Boolean> handOver(BrokerId heir, Duration timeout) {
         return membership.handOver(heir, timeout);
     }
@@ -321,8 +320,8 @@ public final class RatisNode implements AutoCloseable {
                 answers);
     }
 
-    /// Up to which the metadata were committed when this was called, or later; all of that is applied here. Fails
-    /// if this member does not lead, or no majority says so. Completes on a thread that must not be blocked.
+    /// Returns an applied index that includes everything committed before this call. Fails if this member does not
+    /// lead, or no majority confirms that it does. Completes on a thread that must not be blocked.
     public CompletableFuture<Long> newestIndex() {
         long callId = attempts.begin();
         return ask(callId)
@@ -404,7 +403,7 @@ public final class RatisNode implements AutoCloseable {
         watch.close();
         requests.close();
         try {
-            // The server would close it on another thread, whose waiting for the log's writer could not be seen.
+            // Close the division here. The server would use another thread, on which LogWriter cannot see it wait.
             division().ifPresent(RaftServer.Division::close);
             server.close();
         } catch (IOException | RuntimeException e) {

@@ -46,7 +46,7 @@ final class RatisSettings {
         GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.ONE_MB);
     }
 
-    /// By the JDK, as on the other ports, and not by the native library that Ratis brings for some platforms.
+    /// Uses the JDK's TLS provider, as the other ports do, instead of the native one that Ratis bundles.
     static GrpcTlsConfig tls(QuorumTls tls) {
         return new GrpcTlsConfig.Builder()
                 .setKeyManager(tls.own())
@@ -62,19 +62,18 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeoutMillis / 2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(timeoutMillis));
         long roundMillis = Math.max(1_000, timeoutMillis);
-        // Several voters start at different times: the first waits for the others. A single one waits for nobody; but
-        // others may have joined it since, and this is also how long it waits for their votes.
+        // Voters start at different times, so the first one waits for the others. A sole voter need not wait. But
+        // others may have joined since, and this timeout also bounds the wait for their votes.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(single ? 30 : roundMillis));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(single ? 60 : 2 * roundMillis));
         // How long a node that joins may be silent before the change is given up.
         RaftServerConfigKeys.setStagingTimeout(properties, millis(5_000));
-        // With it, being without a leader is told at the second vain election.
+        // This makes Ratis report a missing leader at the second failed election.
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, millis(1));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(roundMillis));
         // The default of 10 s keeps a leader that lost its majority from standing for election again for as long.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(500));
-        // After a pause of the process (by default one of a minute) Ratis would close itself: it steps down, that is
-        // enough.
+        // By default Ratis closes itself after a process pause of one minute. Stepping down is enough.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1_000, TimeUnit.DAYS));
         // A leader that was paused asks a majority before it answers a read.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
@@ -92,12 +91,12 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, APPENDER_BYTES_MAX);
-        // Pauses after errors in a row, and how many errors each is for. Of the default, one who answers again
-        // after a while would hear nothing for 5 s at a time.
+        // Pairs of a backoff and the number of consecutive errors that it applies to. With the default, a follower that
+        // returns could get no message for 5 s at a time.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 250ms,1000000");
-        // A follower would take a request for one that is under way if both begin with the same entry, and
-        // acknowledge entries that it does not have; and one append that fails would fail all after it. Both happen
-        // where a leader connects anew while the former connection still brings something.
+        // With composing, a follower mistakes a request for one in flight if both begin with the same entry, and
+        // acknowledges entries that it does not have. One failed append also fails all later ones. Both happen when a
+        // leader reconnects while the old connection still delivers requests.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // M1: nothing counts before it is on disk. Asynchronous flushes go on even if one has failed.
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
@@ -111,7 +110,7 @@ final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, tuning.snapshotEntries());
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        // In chunks, on all nodes alike: letting the state machine fetch it can loop (RATIS-2500).
+        // All nodes send snapshots in chunks. Letting the state machine fetch them can loop (RATIS-2500).
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK_BYTES);
     }

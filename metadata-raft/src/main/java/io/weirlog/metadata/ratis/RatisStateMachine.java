@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the metadata machine on the committed entries of the Raft log.
 ///
-/// Applying, snapshots and the notice that this node leads come on one thread of Ratis, in the order of the
-/// log. An exception there closes the Raft server while the process lives on, so all refusals are replies, and
-/// a close that nobody asked for is reported as a failure.
+/// Ratis applies entries, takes snapshots and announces leadership on one thread, in log order. An exception on that
+/// thread closes the Raft server but leaves the process running. So rejections are always replies, and an unexpected
+/// close is reported as a failure.
 final class RatisStateMachine extends BaseStateMachine {
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final NodeListener listener;
@@ -63,7 +63,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /// Where Ratis gathers a snapshot from another voter.
     private volatile @Nullable Path received;
 
-    /// @param checks told of each command applied
+    /// @param checks is notified of each applied command
     RatisStateMachine(NodeListener listener, Attempts attempts, StateChecks checks) {
         this.listener = listener;
         this.attempts = attempts;
@@ -88,7 +88,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(null);
     }
 
-    /// From now on a close is no failure.
+    /// Marks the coming close as intended, so that it is not reported as a failure.
     void expectClose() {
         closeExpected = true;
     }
@@ -108,8 +108,8 @@ final class RatisStateMachine extends BaseStateMachine {
         checkNoGap(raftStorage);
     }
 
-    /// Ratis pauses before it replaces the snapshot under us, and reinitializes after; it checks the life cycle
-    /// between. It does not sync what it received, and drops the log that the snapshot replaces.
+    /// Ratis calls this before it installs a received snapshot, checks the life cycle state, and then reinitializes.
+    /// The snapshot is synced here, because Ratis drops the log that it replaces without syncing it.
     @Override
     public void pause() {
         var arrived = received;
@@ -120,7 +120,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 throw new UncheckedIOException("a received snapshot could not be synced", e);
             }
         }
-        // It is paused already where a snapshot could not be put in its place; the leader sends it again.
+        // The machine is already paused if an earlier installation failed and the leader has resent the snapshot.
         if (getLifeCycleState() != LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -164,8 +164,8 @@ final class RatisStateMachine extends BaseStateMachine {
         listener.restored(loaded);
     }
 
-    /// Entries that neither the snapshot nor the log has: Ratis would wait for them for ever, at the start and
-    /// at the stop.
+    /// Fails if entries are missing between the snapshot and the log. Ratis would wait for them indefinitely, at both
+    /// startup and shutdown.
     private void checkNoGap(RaftStorage raftStorage) throws IOException {
         var first = RaftLogNames.firstIndex(
                 raftStorage.getStorageDir().getCurrentDir().toPath());
@@ -178,7 +178,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /// The snapshot's checksum file comes first: a snapshot that is there can always be sent to another voter.
+    /// Writes the checksum file first, so that every existing snapshot can be sent to another voter.
     @Override
     public long takeSnapshot() throws IOException {
         var last = getLastAppliedTermIndex();
@@ -197,13 +197,14 @@ final class RatisStateMachine extends BaseStateMachine {
                 index, Files.size(file), Files.getLastModifiedTime(file).toInstant());
     }
 
-    /// What is asked is only whether everything committed is applied; see [RatisNode#newestIndex].
+    /// Returns an empty reply, because a query only waits for committed entries to be applied: see
+    /// [RatisNode#newestIndex].
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /// Refuses what is no command before it gets into the log, where it would stop every voter.
+    /// Rejects a malformed command before it reaches the log, where it would stop every voter.
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         var transaction = TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
@@ -245,7 +246,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /// A version that does not know the rules of the cluster's level must not decide by its own.
+    /// Fails if the cluster's feature level is too high for this version, which would apply outdated rules.
     private static void checkKnown(MetadataState state) {
         if (state.featureLevel() > FeatureRange.SUPPORTED.max()) {
             throw new IllegalStateException(
@@ -284,7 +285,7 @@ final class RatisStateMachine extends BaseStateMachine {
         tellRole();
     }
 
-    /// The last one to look sees the newest role, so it must also be the last one to tell.
+    /// Reads and reports the role under one lock, so that a stale role is never reported after a newer one.
     void tellRole() {
         roleLock.lock();
         try {
@@ -310,8 +311,8 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /// An entry could not be written, as on a full disk. Ratis closes the log then and does not say so to anybody else:
-    /// a leader would go on to lead, and answer nobody.
+    /// Reports a failed log write, such as on a full disk. Ratis only closes the log, so a leader would otherwise keep
+    /// leading without answering any request.
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
         if (!closeExpected) {
@@ -330,8 +331,8 @@ final class RatisStateMachine extends BaseStateMachine {
         closed("Raft closed the log after an error of its own");
     }
 
-    /// A voter that is removed is closed by Raft. If it is up to date, it knows from the log. If it was away, it
-    /// stands for election, and the leader's answer closes it while it is a candidate.
+    /// Distinguishes a removal from a failure; Ratis closes the voter in both cases. An up-to-date voter finds its
+    /// removal in the log. One that was offline stands for election, and the leader's reply closes it as a candidate.
     private void closed(String why) {
         if (closeExpected) {
             return;

@@ -5,8 +5,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// What this node is, read from Raft itself: its notices come on several threads and may overtake one another,
-/// so they only say that it is time to look.
+/// Reads this node's role directly from Ratis. Its notifications arrive on several threads and may be reordered, so
+/// they only trigger a new read.
 final class Roles {
     private static final int READS_MAX = 10;
 
@@ -27,7 +27,7 @@ final class Roles {
         return new QuorumRole.Searching();
     }
 
-    /// Whether this node is among the newest voters that it knows of.
+    /// Whether this node is a voter in the latest Raft configuration that it knows.
     static boolean votes(RaftServer.Division division) {
         return division.getRaftConf().getCurrentPeers().stream()
                 .anyMatch(peer -> peer.getId().equals(division.getId()));

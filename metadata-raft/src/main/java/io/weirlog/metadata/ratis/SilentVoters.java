@@ -6,12 +6,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Decides which connections to other voters are given up and made anew. One whose other end has moved to another
-/// address, or has vanished, breaks only when the kernel gives up sending, which takes a quarter of an hour.
+/// Decides which connections to other voters to replace. A connection whose peer has moved or vanished otherwise breaks
+/// only at the kernel's retransmission timeout, after about 15 minutes.
 ///
-/// A leader gives up on a voter that has not answered for [#SILENCE_MILLIS_MAX]. Who knows no leader cannot tell who is
-/// silent, and after [#SEARCH_MILLIS_MAX], longer than most elections take, gives up all. Both again and again until
-/// there is an answer, or a leader.
+/// A leader reconnects to a voter that has not answered for [#SILENCE_MILLIS_MAX]. A voter without a leader cannot
+/// identify the silent peers, so it reconnects to all after [#SEARCH_MILLIS_MAX], which is longer than most elections
+/// take. Both repeat this until they get an answer or a leader.
 final class SilentVoters {
     static final long SILENCE_MILLIS_MAX = 3_000;
     static final long SEARCH_MILLIS_MAX = 1_500;
@@ -23,7 +23,7 @@ final class SilentVoters {
 
     /// How a voter sees the others.
     sealed interface Sight {
-        /// @param silenceMillis since each of them answered
+        /// @param silenceMillis the time since each follower's last response
         record Leads(Map<BrokerId, Long> silenceMillis) implements Sight {}
 
         /// It hears from a leader, or does not vote.
@@ -32,7 +32,7 @@ final class SilentVoters {
         record Searches(Set<BrokerId> others) implements Sight {}
     }
 
-    /// @param nowMillis of a clock that only goes forward
+    /// @param nowMillis from a monotonic clock
     /// @return whose connections to replace now
     Set<BrokerId> step(long nowMillis, Sight sight) {
         Set<BrokerId> silent = switch (sight) {

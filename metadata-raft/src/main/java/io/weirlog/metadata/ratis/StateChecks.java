@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 
 /// Compares the voters' states through the log (M2).
 ///
-/// Every so many entries the active controller proposes a check. Each voter hashes its state at that entry, and the
-/// active one proposes a second check that says what its own hash was. Whoever had another one has diverged, or the
-/// active one has: a voter cannot tell which, so it stops, and no minority decides anything. Hashing happens beside
-/// the applying thread: states are immutable.
+/// The active controller proposes a check at a fixed interval of entries. Each voter hashes its state at that entry,
+/// and the active controller proposes a second check that carries its own hash. A voter with a different hash cannot
+/// know which of the two has diverged, so it stops, and a minority can never commit anything. States are immutable, so
+/// hashing runs off the applying thread.
 final class StateChecks implements AutoCloseable {
     private static final int KEPT_MAX = 8;
     private static final int CLOSE_SECONDS_MAX = 5;
@@ -32,8 +32,8 @@ final class StateChecks implements AutoCloseable {
     private final BooleanSupplier active;
     private final Consumer<byte[]> proposer;
     private final Consumer<StateDivergedException> diverged;
-    /// Passes by what comes after it was closed: entries are still applied while the node stops, and an exception there
-    /// would stop Ratis from stopping.
+    /// Discards tasks after it is closed. Entries are still applied while the node stops, and an exception there would
+    /// block Ratis' shutdown.
     private final ExecutorService hasher = new ThreadPoolExecutor(
             1,
             1,
@@ -48,7 +48,7 @@ final class StateChecks implements AutoCloseable {
     private long entriesSinceCheck;
 
     /// @param proposer hands a command to the log; whether it gets there does not matter
-    /// @param diverged told once, on the hasher's thread
+    /// @param diverged is called on the hasher's thread when the hashes differ
     StateChecks(
             long everyEntries,
             BooleanSupplier active,
@@ -60,9 +60,9 @@ final class StateChecks implements AutoCloseable {
         this.diverged = diverged;
     }
 
-    /// To be called for each command applied, by the thread that applies.
+    /// The applying thread must call this for each applied command.
     ///
-    /// @param state after it
+    /// @param state the state after the command
     void applied(long index, MetadataCommand command, MetadataState state) {
         if (command instanceof CheckState check) {
             entriesSinceCheck = 0;
@@ -71,8 +71,7 @@ final class StateChecks implements AutoCloseable {
             entriesSinceCheck++;
             if (entriesSinceCheck >= everyEntries && active.getAsBoolean()) {
                 entriesSinceCheck = 0;
-                // Ratis takes a command only after it has waited for other threads, which the applying one must
-                // not.
+                // Submitting to Ratis waits for other threads, which the applying thread must not do.
                 hasher.execute(() -> propose(Optional.empty()));
             }
         }
@@ -93,8 +92,8 @@ final class StateChecks implements AutoCloseable {
         }
     }
 
-    /// A check from before this voter's snapshot is passed by. A voter that was so far behind that it got the snapshot
-    /// of another one has that one's state, so there is nothing left to find.
+    /// Ignores a check for which this voter has no hash, such as one from before its snapshot. A voter that received
+    /// another voter's snapshot has that voter's state, so there is no divergence left to find.
     private void compare(StateHash proposed) {
         var own = ownHashes.get(proposed.index());
         if (own != null && !own.equals(proposed.hash())) {

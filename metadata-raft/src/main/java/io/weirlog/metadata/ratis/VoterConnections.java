@@ -32,7 +32,7 @@ final class VoterConnections implements AutoCloseable {
     private final SilentVoters decision = new SilentVoters();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("metadata-connections").factory());
-    /// Those whose silence was told.
+    /// The voters whose silence has been logged.
     private final Set<BrokerId> told = new HashSet<>();
 
     private VoterConnections(RaftServer server, RaftGroupId groupId) {
@@ -85,7 +85,7 @@ final class VoterConnections implements AutoCloseable {
                 .collect(Collectors.toSet()));
     }
 
-    /// Once when a voter falls silent, and once when it answers again.
+    /// Logs once when a voter falls silent, and once when it answers again.
     private void tell(Sight sight) {
         if (sight instanceof Sight.Leads(var silenceMillis)) {
             told.retainAll(silenceMillis.keySet());
@@ -105,7 +105,7 @@ final class VoterConnections implements AutoCloseable {
 
     private void replace(BrokerId voter) {
         LOG.debug("replacing the connections to controller {}", voter);
-        // What is under way on the former ones may end for some seconds, and this waits for it.
+        // Use a separate thread, because closing the old connections waits some seconds for calls in flight.
         Thread.ofVirtual()
                 .name("metadata-connection-" + voter)
                 .start(() -> server.getServerRpc()

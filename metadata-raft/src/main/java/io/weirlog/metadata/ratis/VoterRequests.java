@@ -28,15 +28,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/// Corrects what voters tell each other, where Ratis 3.3 promises more than Raft allows.
+/// Intercepts the messages between voters to work around these faults of Ratis 3.3:
 ///
-/// - A leader's message without a previous entry makes a follower commit one entry too many: with a mere heartbeat,
-///   its own first entry. Where that one is of an earlier term, as after a first election that was won twice, the
-///   follower refuses the right one from then on.
-/// - Votes and received snapshots are synced, but not the names of their files: a loss of power right after the
-///   answer would take them back.
-/// - A voter takes what is meant for another one, as where two come back with each other's addresses. A leader
-///   would count its answers for both, and the other one would hear of nothing for as long as the connection holds.
+/// - An append request without a previous entry makes a follower commit one entry too many: for a heartbeat, its own
+///   first entry. If that entry is from an earlier term, as when the first election was won twice, the follower rejects
+///   the correct entry from then on.
+/// - Votes and received snapshots are synced, but their directory entries are not. A power failure right after the
+///   reply could lose them.
+/// - A voter accepts messages that are addressed to another one, such as after two voters swap addresses. The leader
+///   would count its replies for both, and the other voter would receive nothing while the connection lasts.
 /// - A follower that is sent an entry again before it has written it acknowledges it at once.
 /// - A follower that gets entries over two connections at once fails one of the appends, and counts it as in flight
 ///   for good. It never stands for election again.
@@ -188,7 +188,8 @@ final class VoterRequests implements ServerInterceptor {
         }
     }
 
-    /// The sender connects anew once it takes the other one for silent ([SilentVoters]).
+    /// Whether the message is addressed to another voter. The sender reconnects once it finds that voter silent
+    /// ([SilentVoters]).
     boolean isForAnother(Object message) {
         var meant = switch (message) {
             case RequestVoteRequestProto vote -> vote.getServerRequest().getReplyId();
@@ -203,7 +204,7 @@ final class VoterRequests implements ServerInterceptor {
         return !meant.isEmpty() && !meant.equals(self.toByteString());
     }
 
-    /// Nearly always it is on disk already.
+    /// Waits until the entry at `index` is on disk, which it nearly always is already.
     private void awaitSynced(long index) {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_SECONDS_MAX);
         while (syncedIndex.getAsLong() < index) {
@@ -223,7 +224,8 @@ final class VoterRequests implements ServerInterceptor {
         }
     }
 
-    /// A message without a previous entry vouches for the entries that it brings, and for no other.
+    /// Caps the commit index of a request without a previous entry at the last entry that it carries. Such a request
+    /// proves nothing about the follower's other entries.
     static AppendEntriesRequestProto vouched(AppendEntriesRequestProto append) {
         if (append.hasPreviousLog()) {
             return append;

@@ -67,7 +67,7 @@ final class VoterWatch implements AutoCloseable {
             if (wanted > electionMillis) {
                 LOG.warn("elections keep failing: the election timeout is {} ms for now", wanted);
             }
-            // A late look shows a paused or starved process, and not a slow disk.
+            // Cap the elapsed time: a late check indicates a paused or starved process, not a slow disk.
             var heir = flush.step(Math.min(now - lookedMillis, 2 * LOOK_MILLIS), sight(division));
             lookedMillis = now;
             flushWaitMillis = flush.waitMillis();
