@@ -22,8 +22,8 @@ final class SegmentIndexes implements AutoCloseable {
     private long maxTimestampMillis;
     private long maxTimestampOffset;
 
-    /// Memory that lives until [#close]. There is no arena while nothing is mapped: to close one takes every thread of
-    /// the process a moment, and most partitions have empty indexes.
+    /// Holds the mapped memory until [#close]. The arena is created on first use, because closing one briefly pauses
+    /// every thread of the process, and most partitions have empty indexes.
     private static final class Mappings implements AutoCloseable {
         private final Storage storage;
         private @Nullable Arena arena;
@@ -61,12 +61,12 @@ final class SegmentIndexes implements AutoCloseable {
         this.maxTimestampOffset = times.lastOffset();
     }
 
-    /// New and empty, to grow with the segment; what was in the files is gone.
+    /// Creates empty indexes that grow with the segment. Existing files are truncated.
     static SegmentIndexes create(LogContext context, long baseOffset) throws IOException {
         return openForWrite(context, baseOffset, true);
     }
 
-    /// For more entries after those that are there.
+    /// Opens existing indexes for more entries.
     static SegmentIndexes openForWrite(LogContext context, long baseOffset) throws IOException {
         return openForWrite(context, baseOffset, false);
     }
@@ -113,12 +113,12 @@ final class SegmentIndexes implements AutoCloseable {
         }
     }
 
-    /// Whole entries only, at least two: one for use and one that closes the time index.
+    /// Rounds the size down to whole entries, but allows at least two: a regular one and the time index's final one.
     private static long bytesMax(int entryBytes, int roomBytes) {
         return (long) Math.max(2, roomBytes / entryBytes) * entryBytes;
     }
 
-    /// For lookups in a segment that takes no more batches.
+    /// Opens the indexes of a completed segment for lookups.
     static SegmentIndexes openForRead(LogContext context, long baseOffset) throws IOException {
         var mappings = new Mappings(context.storage());
         var storage = context.storage();
@@ -144,7 +144,7 @@ final class SegmentIndexes implements AutoCloseable {
         }
     }
 
-    /// New and empty, in no file: for lookups in a segment of this size whose files cannot be trusted.
+    /// Creates empty in-memory indexes, for lookups in a segment whose index files cannot be used.
     static SegmentIndexes inMemory(LogContext context, long baseOffset, int segmentSizeBytes) throws IOException {
         var mappings = new Mappings(context.storage());
         var entriesMax = segmentSizeBytes / Math.max(1, context.config().indexIntervalBytes()) + 2;
@@ -177,7 +177,7 @@ final class SegmentIndexes implements AutoCloseable {
         return maxTimestampMillis;
     }
 
-    /// Whether both can be the indexes of a segment of this size that ends before `endOffset`.
+    /// Whether both indexes are plausible for a segment of this size that ends before `endOffset`.
     boolean areSane(long logBytes, long endOffset) {
         return offsets.isSane(logBytes) && times.isSane(endOffset);
     }
@@ -187,9 +187,9 @@ final class SegmentIndexes implements AutoCloseable {
         return offsets.isFull() || times.isFull();
     }
 
-    /// Counts a batch and gives every `index.interval.bytes` an entry.
+    /// Accounts for a batch, and adds index entries every `index.interval.bytes`.
     void add(RecordBatch batch, int position) throws IOException {
-        // One that compaction has emptied has no record of its latest time any more.
+        // A batch that compaction has emptied no longer has a record with its max timestamp.
         if (batch.recordCount() > 0 && batch.maxTimestamp() > maxTimestampMillis) {
             maxTimestampMillis = batch.maxTimestamp();
             maxTimestampOffset = batch.lastOffset();
@@ -205,8 +205,8 @@ final class SegmentIndexes implements AutoCloseable {
         bytesSinceEntry += batch.sizeBytes();
     }
 
-    /// Whether there is memory for an entry. Where no file can be opened for it, or the disk is full, this interval
-    /// gets no entry: an index may be sparse, an append must not fail after it was written.
+    /// Allocates memory for an entry in each index. Returns false if a system limit or a full disk prevents that. The
+    /// entry is then skipped: an index may be sparse, but an append must not fail after it was written.
     private boolean haveMemory() throws IOException {
         try {
             offsets.makeRoom();
@@ -220,9 +220,9 @@ final class SegmentIndexes implements AutoCloseable {
         }
     }
 
-    /// Adds the entry that tells the segment's largest timestamp, and cuts the files to what is used. The memory
-    /// stays mapped for lookups; none of them goes beyond the entries. May be called again; if a file cannot be
-    /// opened neither is cut, for a store into what was cut off would end the process.
+    /// Adds the entry for the segment's largest timestamp, and truncates the files to their entries. The memory stays
+    /// mapped, since lookups never read beyond the entries. May be called again. If one file cannot be opened, neither
+    /// is truncated, because a later store into the truncated part would crash the process.
     void finish() throws IOException {
         addLatestTime();
         try (var offsetFile = openFile(context, baseOffset, LogFileNames.OFFSET_INDEX);
@@ -232,7 +232,7 @@ final class SegmentIndexes implements AutoCloseable {
         }
     }
 
-    /// Adds the entry that tells the segment's largest timestamp.
+    /// Adds the entry for the segment's largest timestamp.
     void addLatestTime() throws IOException {
         times.appendIfLater(maxTimestampMillis, maxTimestampOffset);
     }

@@ -3,19 +3,17 @@ package io.weirlog.log;
 import java.io.IOException;
 import java.util.OptionalLong;
 
-/// Finds places in one segment through its indexes, up to where a view of the log goes.
+/// Looks up offsets and timestamps in one segment through its indexes, within the bounds of a view.
 ///
-/// An index file has no checksum, so no entry is believed before the batch that it tells of was seen: an entry
-/// of the offset index must name the last offset of the batch at its position, one of the time index the latest
-/// time of the batch that holds its offset. Where that is not so the indexes are rejected
-/// ([Segment#rejectIndexes]), and the segment is walked from its front: a damaged index costs time, never an
-/// answer (X1, X2).
+/// Index files have no checksum, so each entry is validated against its batch before use. An offset index entry must
+/// match the last offset of the batch at its position. A time index entry must match the max timestamp of the batch at
+/// its offset. On a mismatch the indexes are rejected ([Segment#rejectIndexes]) and the segment is scanned from its
+/// start. A damaged index thus costs time, but never causes a wrong answer (X1, X2).
 ///
-/// That a batch is there does not show that no earlier one is as late. So a search by time begins one entry
-/// before the one that it found: of the two, at most one can be the damaged one, and from either of them
-/// nothing is missed.
+/// A matching time entry does not prove that all earlier batches have smaller timestamps. So a search by time starts
+/// one entry before the one that it found. It then misses nothing as long as one of the two is intact.
 final class SegmentLookup {
-    /// How far behind the last entry of a time index a later batch is looked for.
+    /// Limits the bytes after a time index's last entry that are checked for a larger timestamp.
     private static final int CHECKED_BYTES_MAX = 64 << 10;
 
     private final Segment segment;
@@ -44,7 +42,7 @@ final class SegmentLookup {
         this.searchedEndOffset = searchedEndOffset;
     }
 
-    /// Of the whole of a segment that is part of a view.
+    /// Returns a lookup over one whole segment of a view.
     static SegmentLookup in(LogView view, int index) {
         return new SegmentLookup(view.segment(index), view.endPosition(index), view.endOffset(index));
     }
@@ -54,7 +52,7 @@ final class SegmentLookup {
         return new SegmentLookup(segment, source, end, endOffset, Math.min(offset, endOffset));
     }
 
-    /// Whether the segment can go on with these indexes: their last entries fit its batches.
+    /// Whether appends can continue with these indexes: their last entries match the batches.
     static boolean canBeContinued(Segment segment, SegmentIndexes found, int end, long endOffset) throws IOException {
         var lookup = new SegmentLookup(segment, () -> found, end, endOffset, endOffset);
         var offsets = found.offsets().entries();
@@ -94,12 +92,12 @@ final class SegmentLookup {
         }
     }
 
-    /// A walk that begins with the batch that holds the offset, or before it.
+    /// Returns a cursor that starts at or before the batch that holds the offset.
     HeaderCursor walkFrom(long offset) throws IOException {
         return search(0, indexes -> walkFromLastOf(indexes, indexes.offsets().countUpTo(offset), end, offset));
     }
 
-    /// A walk that begins at or before a byte of the segment.
+    /// Returns a cursor that starts at or before a byte position.
     HeaderCursor walkFromPosition(int position) throws IOException {
         return search(
                 0,
@@ -107,8 +105,8 @@ final class SegmentLookup {
                         indexes, indexes.offsets().countUpToPosition(position), position, Long.MAX_VALUE));
     }
 
-    /// A walk that begins neither before `floor`, where a batch begins, nor after the last batch before both
-    /// limits, unless that is before the floor.
+    /// Returns a cursor that starts at or before the last batch within both limits, but never before `floor`, which is
+    /// the position of a batch.
     HeaderCursor walkNear(int floor, int positionLimit, long offsetLimit) throws IOException {
         return search(floor, indexes -> walkNear(indexes, floor, positionLimit, offsetLimit));
     }
@@ -128,7 +126,7 @@ final class SegmentLookup {
         return walkAt(floor);
     }
 
-    /// A walk from the last of the first `count` entries, from the front if there is none that can be believed.
+    /// Returns a cursor at entry `count - 1`, or at the segment's start if that entry is missing or invalid.
     private HeaderCursor walkFromLastOf(SegmentIndexes indexes, int count, int positionMax, long offsetMax)
             throws IOException {
         if (count == 0) {
@@ -147,7 +145,7 @@ final class SegmentLookup {
         return walk();
     }
 
-    /// A walk that misses no batch with a record as late as the time.
+    /// Returns a cursor that skips no batch with a timestamp at or after the given one.
     HeaderCursor walkFromTime(long timestampMillis) throws IOException {
         return search(0, indexes -> walkFromTime(indexes, timestampMillis));
     }
@@ -155,7 +153,7 @@ final class SegmentLookup {
     private HeaderCursor walkFromTime(SegmentIndexes indexes, long timestampMillis) throws IOException {
         var times = indexes.times();
         var count = times.countUpTo(timestampMillis);
-        // The owner may have gone on since the view was made.
+        // The owner may have added entries since the view was taken.
         while (count > 0 && times.offset(count - 1) >= searchedEndOffset) {
             count--;
         }
@@ -204,9 +202,9 @@ final class SegmentLookup {
         return latest < 0 ? OptionalLong.empty() : OptionalLong.of(latest);
     }
 
-    /// Whether a finished time index ends with the segment's latest time. The entries of a shortened one are all
-    /// true, so only the batches behind the last entry reveal it. Where times do not rise, those are most of
-    /// the segment, and appends wait for this check. So it reads only the first and the last of them.
+    /// Whether a finished time index ends with the segment's largest timestamp. A shortened index has only valid
+    /// entries, so only the batches after its last entry reveal it. If timestamps do not rise, those are most of the
+    /// segment. Appends wait for this check, so it reads only the first and the last of them.
     private boolean endsWithLatest(TimeIndex times) throws IOException {
         if (times.entries() > 0 && !hasBatch(times.lastOffset(), times.lastTimestampMillis())) {
             return false;
@@ -219,7 +217,7 @@ final class SegmentLookup {
         }
     }
 
-    /// @param bytesMax of the batches behind the last entry
+    /// @param bytesMax limits the bytes checked after the last entry
     private static boolean findsLater(HeaderCursor walk, TimeIndex times, int bytesMax) throws IOException {
         try (var headers = walk) {
             var bytes = 0;

@@ -23,7 +23,7 @@ public final class SegmentRepair implements AutoCloseable {
     private final int truncations;
 
     private boolean rewrites;
-    /// The offsets whose segments are not replaced yet, once it rewrites.
+    /// The offsets whose segments are not replaced yet. Set when the rewrite starts.
     private Optional<OffsetRange> remaining = Optional.empty();
 
     private @Nullable SegmentRewrite rewrite;
@@ -37,7 +37,7 @@ public final class SegmentRepair implements AutoCloseable {
         this.truncations = truncations;
     }
 
-    /// Empty once it has all batches.
+    /// Returns the next request for another replica; empty once the repair has all batches.
     public Optional<RepairRequest> wanted() {
         return patch.wanted();
     }
@@ -85,7 +85,7 @@ public final class SegmentRepair implements AutoCloseable {
         return rewrites && remaining.isEmpty();
     }
 
-    /// Copies about so many bytes into the new segment.
+    /// Copies about `bytesMax` bytes into the new segment.
     ///
     /// @return how many it has read
     /// @throws IOException also if the log no longer has the segment

@@ -23,8 +23,7 @@ final class SegmentScan {
     private long nextOffset;
     private int lastEpoch;
 
-    /// @param knownEpochs what the checkpoint says, to which every batch must conform: it is written before the
-    ///     batches
+    /// @param knownEpochs the checkpointed epochs. Every batch must match them, because they are written first
     /// @param epochs receives the first batch of each epoch
     /// @param producers receives every batch
     SegmentScan(
@@ -61,7 +60,7 @@ final class SegmentScan {
     }
 
     Result scan(Storage storage, Path file, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
-        // Also where offsets have gaps: compaction leaves none between segments.
+        // This holds for compacted logs too: compaction leaves no gaps between segments.
         if (baseOffset != nextOffset) {
             return new Result(
                     0, Optional.of("the segment begins at offset " + baseOffset + ", expected " + nextOffset));

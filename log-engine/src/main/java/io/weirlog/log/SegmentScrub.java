@@ -27,7 +27,7 @@ final class SegmentScrub {
 
     private int position;
     private int batchStart;
-    /// Of the current batch, once its header is whole.
+    /// The unread record bytes of the current batch, once its header is complete.
     private int recordBytesLeft;
     /// The last epoch that was looked up, and where it ends: a log may have thousands.
     private int epoch;

@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Puts a compacted or repaired segment in the place of those that it was made of (C4). By the owner, for it changes
-/// the view.
+/// Replaces segments with their compacted or repaired version (C4). Owner thread only, because it changes the view.
 ///
 /// | Step, each durable before the next | A crash after it is mended by |
 /// |---|---|
@@ -15,9 +14,9 @@ import java.util.OptionalLong;
 /// | the old segments between these offsets are renamed to `.deleted` | the same |
 /// | the indexes and the segment get their names | giving them the names that are missing, or making them anew |
 ///
-/// Readers keep what they have: the old files are open for them until the last has left.
+/// Current readers are not disturbed: the old files stay open until the last reader releases them.
 final class SegmentSwap {
-    /// What a swap opens at a time, beside the old segments.
+    /// The file descriptors that a swap needs in addition to those of the old segments.
     private static final int FILES = 4;
 
     private final LogContext context;
@@ -32,9 +31,9 @@ final class SegmentSwap {
         this.checksums = checksums;
     }
 
-    /// Does nothing, and says so with false, if the log has changed meanwhile and no longer has these segments.
+    /// Swaps a compacted segment in. Returns false and does nothing if the log no longer has the old segments.
     ///
-    /// @param old neighbours, all complete, of which the first gives the new segment its base
+    /// @param old consecutive completed segments; the new one takes the base offset of the first
     /// @param endOffset one past the last offset of the last of them
     boolean replace(List<Segment> old, long endOffset, CleanedSegment cleaned) throws IOException {
         if (!swap(old, endOffset, cleaned)) {
@@ -51,8 +50,8 @@ final class SegmentSwap {
         return true;
     }
 
-    /// The same for a repaired segment. Its transaction index is a copy and keeps its checksum, which reveals whether
-    /// that was damaged too.
+    /// Swaps a repaired segment in. Its transaction index is a copy and keeps the old checksum, which reveals whether
+    /// the index was damaged too.
     boolean replaceRepaired(Segment old, long endOffset, CleanedSegment repaired) throws IOException {
         return swap(List.of(old), endOffset, repaired);
     }
@@ -127,7 +126,7 @@ final class SegmentSwap {
         storage.syncDirectory(context.directory());
     }
 
-    /// Does the rest of a swap that a crash has interrupted. Before anything is read of the log.
+    /// Completes a swap that a crash has interrupted. Must run before the log is read.
     static void finishInterrupted(LogContext context) throws IOException {
         var storage = context.storage();
         for (var name : storage.list(context.directory())) {
@@ -140,15 +139,15 @@ final class SegmentSwap {
             if (storage.exists(cleaned)) {
                 storage.rename(cleaned, context.segmentFile(range.get().baseOffset(), LogFileNames.TRANSACTION_INDEX));
             }
-            // For good: beside the new segment an old one would be its records twice.
+            // The deletions must be durable first: an old segment beside the new one would duplicate records.
             storage.syncDirectory(context.directory());
             storage.rename(context.file(name), context.segmentFile(range.get().baseOffset(), LogFileNames.LOG));
             storage.syncDirectory(context.directory());
         }
     }
 
-    /// All but the first one's transaction index, which may be the new one already. If it is the old one and
-    /// no new one is there, it tells of transactions that have no record left, and does no harm.
+    /// Keeps the first segment's transaction index, which may already be the new one. If it is the old one and no new
+    /// one exists, it lists only transactions without records, which is harmless.
     private static void deleteSegmentsIn(LogContext context, SwapRange range) throws IOException {
         for (var name : context.storage().list(context.directory())) {
             for (var suffix : LogFileNames.SEGMENT_SUFFIXES) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Reads a segment that may be damaged through one buffer. A read error is an answer here, not an exception.
+/// Reads a possibly damaged segment through one buffer. A read error returns false instead of throwing.
 final class SegmentWindow {
     static final int BYTES = 256 << 10;
 
@@ -21,7 +21,7 @@ final class SegmentWindow {
         this.buffer = ByteBuffer.allocate(Math.min(BYTES, end)).limit(0);
     }
 
-    /// Brings so many bytes from a position on into the buffer; false if the file does not return them.
+    /// Loads `bytes` bytes at a position into the buffer. Returns false if they cannot be read.
     boolean load(int position, int bytes) throws IOException {
         if (bytes > end - position) {
             return false;

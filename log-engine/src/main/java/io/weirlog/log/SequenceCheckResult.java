@@ -7,13 +7,12 @@ public sealed interface SequenceCheckResult {
     /// The batch is the producer's next one, or carries no producer id: it is to be appended.
     record Accepted() implements SequenceCheckResult {}
 
-    /// The batch is in the log already: not to be appended again, but answered as it was.
+    /// The batch is already in the log. It is not appended again, and the producer gets the original offsets.
     ///
     /// @param timestampMillis the latest time of its records
     record Duplicate(Offset baseOffset, Offset lastOffset, long timestampMillis) implements SequenceCheckResult {}
 
-    /// The batch is in the log already, or was, but before those of the producer that are remembered: where, nobody
-    /// knows any more.
+    /// The batch is or was in the log, but precedes the producer's remembered batches, so its offset is unknown.
     ///
     /// @param before all of it lies before this offset
     record OldDuplicate(Offset before) implements SequenceCheckResult {}
@@ -21,8 +20,8 @@ public sealed interface SequenceCheckResult {
     /// Batches are missing between the producer's last one and this one, or it overlaps with them.
     record OutOfOrder(int expectedSequence, int foundSequence) implements SequenceCheckResult {}
 
-    /// Nothing is known of the producer, and this is not its first batch: it was forgotten, or the batches before this
-    /// one have never come.
+    /// The producer is unknown, and the batch's sequence is not 0. Either its state was dropped, or its earlier batches
+    /// never arrived.
     record UnknownProducer(int foundSequence) implements SequenceCheckResult {}
 
     /// A newer instance of the producer has taken over.

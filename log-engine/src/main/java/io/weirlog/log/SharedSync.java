@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /// Makes many logs of one file system durable with one call to the disk.
 ///
-/// After a failure, which poisons every log that the call was to cover (L6), it is broken: a log that was not among
-/// them may have lost bytes too, and no later call would tell. Syncs of single files still do.
+/// A failure poisons every log that the call was to cover (L6) and makes this object unusable. Other logs may have lost
+/// bytes too, and no later call would report that. Syncs of single files still would.
 public final class SharedSync implements Closeable {
     private final Storage.FileSystemSync fileSystem;
     private volatile boolean broken;
@@ -21,7 +21,7 @@ public final class SharedSync implements Closeable {
         this.fileSystem = fileSystem;
     }
 
-    /// One log that is to be made durable. Told of the outcome exactly once.
+    /// A log that waits for a sync. It receives the outcome exactly once.
     public interface Waiter {
         PartitionLog log();
 
@@ -33,12 +33,13 @@ public final class SharedSync implements Closeable {
 
     private record Begun(Waiter waiter, LogSyncer syncer, LogSyncer.Covered covered) {}
 
-    /// For the logs below a directory, before the first of them is opened; empty if each has to be synced by itself.
+    /// Opens a shared sync for the logs below a directory. Call it before any of them is opened. Returns empty if each
+    /// log must sync its own files.
     public static Optional<SharedSync> open(Storage storage, Path directory) throws IOException {
         return storage.fileSystemSync(directory).map(SharedSync::new);
     }
 
-    /// Whether it can be used.
+    /// Returns false once a sync has failed.
     public boolean isUsable() {
         return !broken;
     }
@@ -65,7 +66,7 @@ public final class SharedSync implements Closeable {
         begun.forEach(SharedSync::end);
     }
 
-    /// One that has failed, or been closed meanwhile, fails alone.
+    /// A poisoned or closed log fails only its own waiter.
     private static void begin(Waiter waiter, List<Begun> begun) {
         var log = waiter.log();
         try {

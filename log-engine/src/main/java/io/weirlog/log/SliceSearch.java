@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /// Finds the bytes of one read in one segment, which the caller has retained.
 ///
-/// It validates the headers at both ends of the slice, because they decide which offsets the reader skips. The batches
-/// between them are read only if the slice spans leader epochs: whoever decodes them validates them.
+/// It validates the headers at both ends of the slice, because they decide which offsets the reader skips. The headers
+/// between them are read only if the slice spans leader epochs. The code that decodes the batches validates them.
 final class SliceSearch {
     private final LogView view;
     private final int index;
@@ -39,7 +39,7 @@ final class SliceSearch {
     Optional<LogSlice> from(long from) throws IOException {
         var end = view.endPosition(index);
         var latest = view.latest();
-        // Whoever keeps up need not look for it.
+        // Fast path: a caught-up reader needs no index lookup.
         if (from == latest.baseOffset()
                 && upTo == view.logEndOffset()
                 && end - latest.position() <= maxBytes
@@ -119,12 +119,12 @@ final class SliceSearch {
         }
     }
 
-    /// The last place after the batch at `first` that is neither beyond the wanted position nor beyond `upTo`; the
-    /// end of that batch, if even this is beyond. The slice also ends before damage, which the next read reports.
+    /// Returns the last batch boundary within both `wanted` and `upTo`, but at least the end of the batch at `first`.
+    /// The slice also ends before damage, which the next read reports.
     private Stop lastStop(SegmentLookup lookup, HeaderCursor first, int wanted) throws IOException {
         var stop = stopIn(() -> lookup.walkNear(first.endPosition(), wanted, upTo), lookup, first, wanted);
         var lastEpoch = view.epochs().epochAt(new Offset(stop.nextOffset() - 1));
-        // Readers see only that epochs rise. That reveals a wrong one only where both ends have the same.
+        // Readers check only that epochs never fall. That finds every wrong one only if both ends have the same epoch.
         return lastEpoch
                         .filter(epoch -> epoch.value() != first.header().leaderEpoch())
                         .isPresent()

@@ -15,13 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `synced-offset`: a lower bound of what was durable, so that recovery can tell a torn end, which it cuts, from
-/// damage to what was once synced, which it must not (L2, L3).
+/// `synced-offset`: a lower bound of the log's durable end. Recovery uses it to distinguish a torn tail, which it
+/// truncates, from damage to synced data, which it must not truncate (L2, L3).
 ///
-/// It is written after every sync but itself synced only on close and when a segment is complete, for a second
-/// sync per sync would double the price: after the loss of a process it is exact, after the loss of power it may
-/// lag. After syncs together with other logs it may lag in any case, by 64 KiB. It counts bytes in a [Journal]
-/// only after a checkpoint or a replay.
+/// The file is written after every sync, but is itself synced only on close and after a roll, because a second fsync
+/// would double the cost. So it is exact after a process crash, and may lag after a power failure. After shared syncs
+/// it may lag by 64 KiB in any case. It counts bytes in a [Journal] only after a checkpoint or a replay.
 ///
 /// Two slots are written in turn, so that a torn write leaves the other:
 ///
@@ -62,20 +61,20 @@ final class SyncedOffsetFile implements Closeable {
         return target;
     }
 
-    /// Makes the file of a new log, with nothing synced, to be made durable together with others.
+    /// Creates a new log's file with offset 0. The caller syncs it together with other files.
     static void createUnsynced(Storage storage, Path directory) throws IOException {
         try (var target = storage.openForWrite(directory.resolve(LogFileNames.SYNCED_OFFSET))) {
             writeNothingSynced(target);
         }
     }
 
-    /// Makes the file of a log without any segments, with nothing synced. Its name is the directory's affair.
+    /// Creates the file with offset 0 for a log without segments. The caller must sync the directory.
     static void create(Storage storage, Path directory) throws IOException {
         makeIfAbsent(storage, directory.resolve(LogFileNames.SYNCED_OFFSET));
     }
 
-    /// Once there is a file, it has a valid slot: a file without one is damaged, and not of a log that crashed
-    /// before its first sync.
+    /// Creates the file atomically with valid slots. A file without one therefore means damage, never a crash before
+    /// the first sync.
     private static void makeIfAbsent(Storage storage, Path file) throws IOException {
         if (storage.exists(file)) {
             return;
@@ -116,8 +115,8 @@ final class SyncedOffsetFile implements Closeable {
         return target.clear().putLong(offset).putInt(crcOf(offset)).putInt(0).flip();
     }
 
-    /// Puts a smaller offset in place of all that were written, durably. One slot after the other, so that
-    /// there is always a valid one: until the last is replaced the old offset counts.
+    /// Durably lowers the offset. The slots are synced one at a time, so that one is always valid. The old offset
+    /// counts until the last slot is replaced.
     void lowerTo(long offset) throws IOException {
         for (var i = 0; i < SLOTS; i++) {
             write(offset);
@@ -149,7 +148,7 @@ final class SyncedOffsetFile implements Closeable {
         return largest;
     }
 
-    /// Whether any program has ever noted that records were synced.
+    /// Whether a slot of any version has an offset above 0.
     static boolean isBeyondStart(Storage storage, Path directory) throws IOException {
         return validSlots(storage, directory).stream().anyMatch(slot -> slot.offset() > 0);
     }

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Up to which offset no record of a segment is later than a time, in the public layout of `.timeindex` (KIP-33):
+/// A sparse index from a segment's largest timestamp so far to its offset, in the public layout of `.timeindex`
+/// (KIP-33):
 ///
 /// ```
 /// byte 0                               8                               12
@@ -25,7 +26,7 @@ final class TimeIndex {
     private final long baseOffset;
     private volatile int entries;
 
-    /// What the last entry was when it was made or found; the memory may have changed under it since.
+    /// A copy of the last entry as it was appended or loaded, because the mapped memory may have changed since.
     private long lastTimestampMillis = -1;
     private long lastOffset;
 
@@ -44,7 +45,7 @@ final class TimeIndex {
         return entries;
     }
 
-    /// Takes the memory for the next entry, which is then added without fail.
+    /// Allocates the memory for the next entry, so that appending it cannot fail.
     void makeRoom() throws IOException {
         memory.upTo((entries + 1L) * ENTRY_BYTES);
     }
@@ -71,7 +72,7 @@ final class TimeIndex {
         entries = count + 1;
     }
 
-    /// How many entries are not later than the time. No batch up to the offset of one of them is later than itself.
+    /// Counts the entries at or before the timestamp. No batch up to an entry's offset is later than that entry.
     int countUpTo(long timestampMillis) {
         var low = 0;
         var high = entries;
@@ -86,7 +87,7 @@ final class TimeIndex {
         return low;
     }
 
-    /// The largest timestamp that was indexed, or −1. By the owner, or of a finished index.
+    /// Returns the largest indexed timestamp, or −1. Owner thread only, unless the index is finished.
     long lastTimestampMillis() {
         return lastTimestampMillis;
     }
@@ -96,7 +97,7 @@ final class TimeIndex {
         return lastOffset;
     }
 
-    /// Whether the entries can be those of a segment that ends before offset `end`.
+    /// Whether the entries ascend and fit a segment that ends before offset `end`.
     boolean isSane(long end) {
         var previousTime = -1L;
         var previousOffset = baseOffset - 1;

@@ -2,5 +2,5 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 
-/// The time and place of a record.
+/// The result of a lookup by timestamp.
 public record TimestampAndOffset(long timestampMillis, Offset offset) {}

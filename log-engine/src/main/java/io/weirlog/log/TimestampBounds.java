@@ -9,17 +9,17 @@ import io.weirlog.record.TimestampType;
 /// @param beforeMaxMillis how far in the past at most
 /// @param afterMaxMillis how far in the future at most
 public record TimestampBounds(long nowMillis, long beforeMaxMillis, long afterMaxMillis) {
-    /// They admit any time.
+    /// Bounds that accept any timestamp.
     public static final TimestampBounds NONE = new TimestampBounds(0, Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /// Those of a topic. With log append time producers' times do not count, so they are not bounded.
+    /// Returns a topic's bounds. With log append time the producers' timestamps are ignored, so they are unbounded.
     public static TimestampBounds of(LogConfig config, long nowMillis) {
         return config.timestampType() == TimestampType.LOG_APPEND_TIME
                 ? new TimestampBounds(nowMillis, Long.MAX_VALUE, Long.MAX_VALUE)
                 : new TimestampBounds(nowMillis, config.timestampBeforeMaxMillis(), config.timestampAfterMaxMillis());
     }
 
-    /// Whether a record may have this time; none at all, which the format writes as −1, is within every bound.
+    /// Whether a timestamp is within the bounds. A missing timestamp (−1) always is.
     public boolean admit(long timestampMillis) {
         if (timestampMillis > nowMillis) {
             return timestampMillis - nowMillis <= afterMaxMillis;

@@ -26,9 +26,9 @@ final class TransactionChecksums {
     private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18})");
 
     private final LogContext context;
-    /// Of what the indexes must hold, by base offset. Recovery fills it.
+    /// The expected checksum of each index, by base offset. Recovery fills it.
     private final TreeMap<Long, Long> current = new TreeMap<>();
-    /// What the file says.
+    /// The checksums that are in the file.
     private Map<Long, Long> stored = Map.of();
 
     TransactionChecksums(LogContext context) {
@@ -57,7 +57,7 @@ final class TransactionChecksums {
         return checksum != null && checksum != checksumOf(entries);
     }
 
-    /// Says that entries were added to a segment's index.
+    /// Updates the checksum after entries were added to a segment's index.
     void add(long baseOffset, List<AbortedTransaction> entries) {
         if (!entries.isEmpty()) {
             current.merge(baseOffset, checksumOf(entries), Long::sum);

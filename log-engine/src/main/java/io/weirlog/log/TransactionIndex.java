@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// `.txnindex` of one segment: the aborted transactions whose markers are in it, in the order of these. There is no
-/// file without an entry. One entry:
+/// `.txnindex` of one segment: the aborted transactions whose markers are in it, in the order of the markers. An index
+/// without entries has no file. One entry:
 ///
 /// ```
 /// byte 0         2             10             18            26
@@ -35,7 +35,7 @@ public final class TransactionIndex {
     private volatile BlockChecksums checksums;
     /// Whether the file has lost or changed entries, or cannot be read.
     private volatile boolean damaged;
-    /// Set by the owner, reset by whoever syncs before it does so.
+    /// Set by the owner after an append, and cleared by the syncing thread before its sync.
     private volatile boolean dirty;
 
     private Storage.@Nullable ReadableFile reader;
@@ -53,7 +53,7 @@ public final class TransactionIndex {
         return new TransactionIndex(context, baseOffset, BlockChecksums.of(entries));
     }
 
-    /// The same for a file that is believed as it is now.
+    /// Opens an index and trusts the file's current contents.
     static TransactionIndex open(LogContext context, long baseOffset) throws IOException {
         var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
         var count = context.storage().exists(file) ? context.storage().sizeBytes(file) / ENTRY_BYTES : 0;
@@ -67,14 +67,14 @@ public final class TransactionIndex {
         }
     }
 
-    /// A new one; what was in the file is gone.
+    /// Creates an empty index, deleting any existing file.
     static TransactionIndex create(LogContext context, long baseOffset) throws IOException {
         var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
         context.storage().delete(file);
         return of(context, baseOffset, List.of());
     }
 
-    /// Replaces an index by one with these entries, or by none. Durable on return, but for the file's name.
+    /// Replaces an index's entries, or deletes its file if there are none. Syncs the file but not the directory.
     static void write(LogContext context, long baseOffset, List<AbortedTransaction> entries) throws IOException {
         var index = create(context, baseOffset);
         try {
@@ -117,7 +117,7 @@ public final class TransactionIndex {
 
     /// Adds the transactions that overlap [`from`, `to`).
     ///
-    /// @return whether those of later segments cannot: everything before `to` was decided here
+    /// @return whether later segments can be skipped, because all transactions that began before `to` ended by here
     boolean collect(long from, long to, List<AbortedTransaction> found) throws IOException {
         var known = checksums;
         for (var block = blockOf(from, known); block < known.blocks(); block++) {
@@ -217,7 +217,7 @@ public final class TransactionIndex {
                 .putLong(aborted.lastStableOffset());
     }
 
-    /// What a whole file holds; empty if it cannot be one, or not that of a segment of these offsets.
+    /// Decodes a whole file. Returns empty if it is malformed or does not fit a segment with these offsets.
     ///
     /// @param endOffset one past the segment's last offset
     public static Optional<List<AbortedTransaction>> decode(ByteBuffer bytes, long baseOffset, long endOffset) {
@@ -246,17 +246,17 @@ public final class TransactionIndex {
         return Optional.of(List.copyOf(all));
     }
 
-    /// Makes durable what was appended before the call; the name of a new file is the directory's affair.
+    /// Syncs the entries appended before the call. For a new file the caller must also sync the directory.
     void sync() throws IOException {
         if (dirty) {
             var open = writer();
-            // First the mark, then the sync: what is appended meanwhile is synced next time.
+            // Cleared before the sync, so that a concurrent append is synced next time.
             dirty = false;
             open.syncData();
         }
     }
 
-    /// Opens what a reader may want, so that the name of the file can go.
+    /// Keeps the file open for readers, so that it can be renamed or unlinked.
     void openForReaders() throws IOException {
         if (!isEmpty()) {
             try {
@@ -269,12 +269,12 @@ public final class TransactionIndex {
         }
     }
 
-    /// Opens the file, and makes it, for an entry that is then added without fail.
+    /// Opens or creates the file in advance, so that the next append needs no new file descriptor.
     void openForAppend() throws IOException {
         writer();
     }
 
-    /// Locked, so that one of the threads that find the file closed opens it for all.
+    /// Opens the file on first use. The lock ensures that only one thread opens it.
     private synchronized Storage.ReadableFile reader() throws IOException {
         var open = reader;
         if (open == null) {
@@ -284,7 +284,7 @@ public final class TransactionIndex {
         return open;
     }
 
-    /// Locked, so that one of the owner and the syncing thread opens the file for both.
+    /// Opens the file on first use. The lock ensures that the owner and the sync thread share one handle.
     private synchronized Storage.WritableFile writer() throws IOException {
         var open = writer;
         if (open == null) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes transaction indexes that cannot be right anew from the batches of their segments. By the owner.
+/// Rebuilds missing or damaged transaction indexes from their segments' batches. Owner thread only.
 final class TransactionIndexRepair {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionIndexRepair.class);
 
@@ -23,9 +23,9 @@ final class TransactionIndexRepair {
         this.checksums = checksums;
     }
 
-    /// Also tells the checksums what the indexes hold afterwards.
+    /// Validates each segment's index, rebuilds the wrong ones, and records all checksums.
     ///
-    /// @param parts all of the log up to somewhere
+    /// @param parts consecutive segments from the start of the log
     /// @param indexed the base offsets of segments that have an index
     void mend(List<LogProducers.Part> parts, List<Long> indexed) throws IOException {
         for (var i = 0; i < parts.size(); i++) {
@@ -42,7 +42,7 @@ final class TransactionIndexRepair {
 
     /// Replaces the index of a segment in an open log. After a failed read or on a full disk it stays as it is.
     ///
-    /// @param parts up to and with the segment
+    /// @param parts the log's segments up to and including the one to rebuild
     /// @throws IOException if a write failed
     void rebuild(List<LogProducers.Part> parts) throws IOException {
         var segment = parts.getLast().segment();
@@ -82,7 +82,7 @@ final class TransactionIndexRepair {
         }
     }
 
-    /// @param parts up to and with the segment
+    /// @param parts the log's segments up to and including the one to replay
     private List<AbortedTransaction> replay(List<LogProducers.Part> parts) throws IOException {
         var part = parts.getLast();
         var baseOffset = part.segment().baseOffset();
@@ -103,7 +103,7 @@ final class TransactionIndexRepair {
         return LogProducers.replay(part, baseOffset, part.endOffset(), table);
     }
 
-    /// In one step (L7): without a checksum, a missing or shorter index would pass for a whole one.
+    /// Replaces the file atomically (L7): without a checksum, a missing or shorter index would look complete.
     private List<AbortedTransaction> replace(long baseOffset, List<AbortedTransaction> entries) throws IOException {
         var file = context.segmentFile(baseOffset, LogFileNames.TRANSACTION_INDEX);
         if (entries.isEmpty()) {

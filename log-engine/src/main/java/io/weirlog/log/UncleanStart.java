@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The scan after anything but a clean shutdown: checks the segments from one on, and cuts a torn end.
+/// Recovers a log after an unclean shutdown: validates the segments from a given one on, and truncates a torn tail.
 final class UncleanStart {
     private final LogContext context;
     private final List<Long> bases;
@@ -84,10 +84,10 @@ final class UncleanStart {
 
     /// Writes the batches from the synced offset on once more, as they were read.
     ///
-    /// After a failed sync the kernel keeps the pages that it could not write and calls them clean: a process
-    /// that starts again without the machine reads good batches, and a sync of them succeeds though the device
-    /// has none. Writing makes the pages dirty, so that the next sync has to bring them to the device; before
-    /// that one nothing counts as synced. A page that was dropped between the scan and this shows by its CRC.
+    /// After a failed sync the kernel keeps the unwritten pages but marks them clean. A process that restarts without a
+    /// reboot then reads valid batches, and syncing them succeeds although the device lacks them. Rewriting makes the
+    /// pages dirty, so that the next sync really writes them; until then they do not count as synced. The CRC detects a
+    /// page that was evicted after the scan.
     private void writeUnsyncedAgain(Segment segment, Scanned scanned) throws IOException {
         if (scanned.endOffset() <= syncedEnd || context.config().durability() != Durability.FSYNC) {
             return;
@@ -148,7 +148,7 @@ final class UncleanStart {
         checkNothingSyncedIsLost(syncedEnd, bases.getLast(), good.getLast().validBytes(), "the log ends too early");
     }
 
-    /// Saves a hint that reaches beyond the damage, because the repair of a [DamagedLog] goes by the file.
+    /// Saves a hinted end beyond the damage as the synced offset, because the repair of a [DamagedLog] uses that file.
     private long syncedEndWith(LogHints hints) throws IOException {
         var hintedEnd = hints.watermark().value();
         if (hintedEnd <= Math.max(syncedEnd, scan.nextOffset())) {

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Batches that go to the active segment in one write: of each a copy of its header, to be stamped, and the caller's
-/// own bytes behind it. So the caller's buffers may be read-only and are never changed. Small batches are copied as a
-/// whole: that is cheaper than one more piece of a write.
+/// Collects batches for one gathering write to the active segment. Each header is copied for stamping, and the records
+/// are written from the caller's buffer. So the caller's buffers may be read-only and are never changed. Small batches
+/// are copied whole, which is cheaper than another buffer in the write.
 ///
 /// ```
 /// staged │ header 0 │ batch 1 │ header 2 │ header 3 │      pieces of the write:
@@ -29,7 +29,7 @@ final class WriteGroup {
     private int stagedBytes;
     private int batches;
     private long bytes;
-    /// Of each batch: where it begins in the staging memory, and what of it is not there.
+    /// For each batch: its position in the staging buffer, and its bytes that were not copied there.
     private int[] stagedAt = new int[ROOM_FOR_BATCHES];
 
     private ByteBuffer[] bodies = new ByteBuffer[ROOM_FOR_BATCHES];
@@ -90,7 +90,7 @@ final class WriteGroup {
         return memory;
     }
 
-    /// A batch's header as it is written; records need not be behind it.
+    /// Returns a batch's staged header. Its records may be in another buffer.
     RecordBatch header(int index) {
         return RecordBatch.at(staging(), stagedAt[index]);
     }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /// renamed first, so that a crash leaves nothing that looks like a log, and what it leaves is deleted at the next
 /// start.
 public final class DeletedDirectory {
-    /// What file systems take, in bytes; all that is in these names has one byte a character.
+    /// The longest file name that file systems accept. These names have one byte per character.
     public static final int NAME_CHARS_MAX = 255;
 
     private static final String SUFFIX = "-delete";
@@ -23,8 +23,7 @@ public final class DeletedDirectory {
         return NAME.matcher(name).matches();
     }
 
-    /// Where to put a log's directory. Of a long name only the beginning is kept: the rest tells it from all
-    /// others.
+    /// Returns the path to rename a log's directory to. A long name is shortened; the UUID keeps it unique.
     public static Path of(Path directory) {
         var ending = "." + UUID.randomUUID() + SUFFIX;
         var name = String.valueOf(directory.getFileName());
@@ -32,7 +31,7 @@ public final class DeletedDirectory {
                 name.substring(0, Math.min(name.length(), NAME_CHARS_MAX - ending.length())) + ending);
     }
 
-    /// Deletes what is in it, and then itself.
+    /// Deletes the directory and its files.
     public static void delete(Storage storage, Path directory) throws IOException {
         for (var file : storage.list(directory)) {
             storage.delete(directory.resolve(file));

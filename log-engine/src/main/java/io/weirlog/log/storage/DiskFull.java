@@ -2,11 +2,11 @@ package io.weirlog.log.storage;
 
 import java.io.IOException;
 
-/// A full disk is no broken one: what it holds can still be read, and it works again once there is room.
+/// Recognises a full disk. Unlike a failed disk, it stays readable and works again once there is free space.
 public final class DiskFull {
     private DiskFull() {}
 
-    /// Whether a failure says that there is no room, or has come of one that does (ENOSPC, EDQUOT).
+    /// Whether the failure or any of its causes is ENOSPC or EDQUOT.
     public static boolean isCauseOf(IOException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             var message = cause.getMessage();

@@ -25,9 +25,9 @@ import java.util.OptionalLong;
 
 /// The real file system.
 ///
-/// Files that are only read, and notes, are open up to a number: a log of which nobody reads keeps none of them.
+/// Read-only files and notes share a bounded pool of open channels, so an idle log need not keep them open.
 public final class FileStorage implements Storage {
-    /// What is read or noted at the same time, in all logs together; with more some are opened again for each use.
+    /// The default size of that pool, for all logs together. Beyond it, files are closed and reopened on demand.
     public static final int REOPENED_FILES_MAX = 2048;
 
     private static final Path NULL_DEVICE = Path.of("/dev/null");
@@ -175,14 +175,14 @@ public final class FileStorage implements Storage {
             }
         }
 
-        /// The system sends the bytes from its own memory if the target is a socket of Java's.
+        /// The kernel sends the bytes straight from the page cache if the target is a JDK socket.
         @Override
         public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
             return channel.with(current -> {
                 try {
                     return current.transferTo(position, count, target);
                 } catch (ClosedByInterruptException e) {
-                    // Some bytes may have gone: the same ones must not go again.
+                    // Some bytes may have been sent, so the call must not be retried.
                     throw new IOException("interrupted while " + file + " was sent", e);
                 } catch (ClosedChannelException e) {
                     if (target.isOpen()) {
@@ -242,7 +242,7 @@ public final class FileStorage implements Storage {
     private static final class ChannelWriter implements WritableFile {
         private final Path file;
         private final FileChannel channel;
-        /// Where the channel stands, which saves a call for each write that continues the one before.
+        /// The channel's position. Tracking it saves a seek for each sequential write.
         private long channelAt;
 
         ChannelWriter(Path file, FileChannel channel) {
@@ -299,8 +299,8 @@ public final class FileStorage implements Storage {
             return FileStorage.map(file, channel, FileChannel.MapMode.READ_WRITE, arena, sizeBytes);
         }
 
-        /// A store into memory for which the disk has no block ends in a signal, not in an exception. So the blocks
-        /// are there before.
+        /// Allocates the blocks by writing zeros. A store into a mapped page for which the disk has no block raises a
+        /// signal instead of an exception.
         private void takeRoom(long sizeBytes) throws IOException {
             var at = channel.size();
             while (at < sizeBytes) {

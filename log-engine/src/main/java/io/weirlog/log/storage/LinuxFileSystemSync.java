@@ -19,25 +19,25 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `syncfs(2)`. It returns what went wrong since its descriptor was opened, once: so there is one descriptor, and one
-/// call at a time.
+/// Calls `syncfs(2)`, which reports each error since its descriptor was opened only once. So this class uses one
+/// descriptor and allows one call at a time.
 ///
-/// Only where that can be relied on. Linux before 5.8 keeps failed writes to itself, before 5.17 a failed journal;
-/// btrfs says that all went well after it has stopped writing, and so may a network or user-space file system. ext4
-/// does before Linux 6.13, but a sync of a single file fails there: so each call is followed by one of the
+/// It is used only where it reports errors reliably. Linux hides failed writes before 5.8, and a failed journal before
+/// 5.17. btrfs reports success after it has stopped writing, and network or user-space file systems may too. So does
+/// ext4 before Linux 6.13, but an fsync fails there. On those kernels each call is followed by an fsync of the
 /// directory, which costs one more flush of the disk's cache.
 public final class LinuxFileSystemSync implements Storage.FileSystemSync {
     private static final Logger LOG = LoggerFactory.getLogger(LinuxFileSystemSync.class);
     private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
     private static final Kernel KERNEL_MIN = new Kernel(5, 17);
     private static final Kernel TELLS_OF_STOPPED_EXT4 = new Kernel(6, 13);
-    /// The same on every architecture, unlike other flags.
+    /// O_RDONLY, which has the same value on every architecture, unlike other flags.
     private static final int READ_ONLY = 0;
 
     private final Path directory;
     private final Calls calls;
     private final int descriptor;
-    /// Whether `syncfs` may say that all went well though the file system has stopped.
+    /// Whether `syncfs` may report success although the file system has stopped writing.
     private final boolean mustAskAgain;
     private boolean closed;
 
@@ -65,8 +65,8 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
         this.descriptor = calls.open(directory);
     }
 
-    /// Empty where it cannot be relied on. Also waits until what others have written there before is durable: a
-    /// failure of that is not one of ours.
+    /// Returns empty where `syncfs` is unreliable. Syncs once at the start, so that failures of earlier writes are not
+    /// attributed to the logs.
     static Optional<Storage.FileSystemSync> open(Path directory) throws IOException {
         var version = System.getProperty("os.version");
         var type = Files.getFileStore(directory).type();
@@ -103,7 +103,7 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
                         .isEmpty();
     }
 
-    /// Locked, so that no call takes the failure that another is waiting for.
+    /// Holds the lock, so that one call cannot consume an error that another must see.
     @Override
     public synchronized void sync() throws IOException {
         if (closed) {

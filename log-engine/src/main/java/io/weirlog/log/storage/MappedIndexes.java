@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.function.Supplier;
 
-/// The closed segments whose indexes are mapped, of which only so many are: a process may have 65,530 maps as a
-/// rule (`vm.max_map_count`), and every append needs some. The one that was mapped first is let go first.
+/// Limits how many closed segments have their indexes mapped. A process may usually have 65,530 mappings
+/// (`vm.max_map_count`), and appends need some of them. The oldest mapping is released first.
 public final class MappedIndexes {
     static final MappedIndexes OF_PROCESS = new MappedIndexes(8192, Arena::ofShared);
 
@@ -21,7 +21,7 @@ public final class MappedIndexes {
     private final Supplier<Arena> arenas;
     private final SequencedSet<Owner> mapped = new LinkedHashSet<>();
 
-    /// @param arenas for one segment's indexes each; whoever reads the log must be allowed to use them
+    /// @param arenas supplies an arena for each segment's indexes; all threads that read the log must have access to it
     public MappedIndexes(int segmentsMax, Supplier<Arena> arenas) {
         this.segmentsMax = segmentsMax;
         this.arenas = arenas;
@@ -31,7 +31,7 @@ public final class MappedIndexes {
         return arenas.get();
     }
 
-    /// Not to be called under a segment's lock: those of others are taken.
+    /// Registers a segment and unmaps the surplus. The caller must hold no segment's lock, because this takes others.
     public void mapped(Owner segment) {
         add(segment).forEach(Owner::unmapIndexes);
     }

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The channels that can be opened again at any time, of which only so many are open. Those that nobody has used for
-/// longest are closed, roughly: the one that has been open longest goes, or stays once more if it was used meanwhile.
+/// Limits how many reopenable channels are open. Eviction approximates LRU with a second chance: the oldest channel is
+/// closed, unless it was used since the last check.
 public final class OpenChannels {
     private static final Logger LOG = LoggerFactory.getLogger(OpenChannels.class);
 
@@ -35,7 +35,7 @@ public final class OpenChannels {
     private synchronized List<ReopenedChannel> add(ReopenedChannel channel) {
         open.add(channel);
         List<ReopenedChannel> surplus = new ArrayList<>();
-        // Twice at most: at the second look nobody counts as used, unless just then.
+        // At most two passes: the first clears the used flags, and only a concurrent use sets one again.
         for (var looks = 2 * open.size(); open.size() > openMax && looks > 0; looks--) {
             var oldest = open.iterator().next();
             open.remove(oldest);

@@ -10,12 +10,11 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A file that is opened again when its channel was closed under the hands of whoever uses it: by the interrupt of
-/// another user, or because too many were open ([OpenChannels]). For an interrupted thread the call ends before its
-/// interrupt takes effect.
+/// A file whose channel is reopened when another thread's interrupt or an eviction ([OpenChannels]) has closed it. An
+/// interrupted thread completes its call and keeps its interrupt status.
 ///
-/// A failed write may be told to nobody when the channel is closed before the sync that would have met it. So this is
-/// for files that are read, and for those in which a lost write does no harm.
+/// A write error may go unreported if the channel is closed before the next sync. So use this class only for reads, and
+/// for files in which a lost write is harmless.
 public final class ReopenedChannel implements Closeable {
     private final OpenChannels all;
     private final Path file;
@@ -41,7 +40,7 @@ public final class ReopenedChannel implements Closeable {
         return opened;
     }
 
-    /// May be called several times for one use: it must begin anew each time.
+    /// Runs `use` on an open channel. It is rerun if the channel closes meanwhile, so it must be safe to repeat.
     public <T extends @Nullable Object> T with(Use<T> use) throws IOException {
         var interrupted = false;
         try {
@@ -52,7 +51,7 @@ public final class ReopenedChannel implements Closeable {
                 } catch (ClosedByInterruptException e) {
                     interrupted = Thread.interrupted();
                 } catch (ClosedChannelException e) {
-                    // By another user's interrupt, or as one too many.
+                    // Another thread's interrupt or an eviction closed the channel.
                     checkOpen(e);
                 }
             }
@@ -100,14 +99,14 @@ public final class ReopenedChannel implements Closeable {
         }
     }
 
-    /// Whether it was since the last time that this was asked.
+    /// Returns whether the channel was used since the last call.
     boolean wasUsed() {
         var was = used;
         used = false;
         return was;
     }
 
-    /// Closed until it is used again.
+    /// Closes the channel until its next use, unless it is kept open.
     synchronized void closeForNow() throws IOException {
         var current = channel;
         if (!keptOpen && current != null) {
@@ -116,7 +115,7 @@ public final class ReopenedChannel implements Closeable {
         }
     }
 
-    /// From now on it is closed by [#close] only: its name may go.
+    /// Exempts the channel from eviction until [#close], so that the file may be renamed or unlinked.
     public void keepOpen() throws IOException {
         synchronized (this) {
             keptOpen = true;

@@ -36,7 +36,7 @@ public final class SmallFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(SmallFiles.class);
 
-    /// No checkpoint comes near this; a file that does is not one.
+    /// No valid checkpoint comes near this size.
     private static final long BYTES_MAX = 16 << 20;
 
     private SmallFiles() {}
@@ -62,7 +62,7 @@ public final class SmallFiles {
         storage.syncDirectory(directoryOf(file));
     }
 
-    /// As above, without a copy: for content that is validated in another way.
+    /// Replaces a file atomically and durably, without a copy. The content must have its own validation.
     public static void replace(Storage storage, Path file, ByteBuffer content) throws IOException {
         write(storage, temporary(file), content, true);
         storage.rename(temporary(file), file);
@@ -74,7 +74,7 @@ public final class SmallFiles {
         write(storage, file, ByteBuffer.wrap(content.getBytes(UTF_8)), false);
     }
 
-    /// Writes the copy of such a file.
+    /// Writes a text file's checksummed copy without syncing it.
     public static void copyUnsynced(Storage storage, Path file, String content) throws IOException {
         write(storage, temporary(file), copyOf(content.getBytes(UTF_8)), false);
     }
@@ -89,7 +89,7 @@ public final class SmallFiles {
         }
     }
 
-    /// Where a file is until it is in place, and where its copy is afterwards.
+    /// Returns the path that holds a replacement before its rename, and the file's copy afterwards.
     public static Path temporary(Path file) {
         return file.resolveSibling(file.getFileName() + TEMPORARY);
     }

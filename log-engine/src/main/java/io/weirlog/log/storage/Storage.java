@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The disk, as far as the log needs one.
+/// The file system operations that a log needs.
 ///
 /// Syncing a file's bytes and syncing the names in a directory are separate calls, because a file system keeps them
 /// apart: a new, renamed or deleted file is durable only after [#syncDirectory] of its directory.
 ///
-/// Whatever opens a file, a directory too, throws [SystemLimitException] if no more may be open; nothing has happened
-/// then.
+/// Every method that opens a file or directory throws [SystemLimitException] when file descriptors run out. Such a call
+/// has no effect.
 public interface Storage {
-    /// What goes through the memory of this process at once, where the system cannot send a file by itself.
+    /// The most bytes that one transfer copies through this process when zero-copy is unavailable.
     int TRANSFER_BYTES_MAX = 64 * 1024;
 
     /// @throws java.nio.file.NoSuchFileException if there is no such file
@@ -69,12 +69,12 @@ public interface Storage {
     /// @throws java.nio.file.NoSuchFileException if there is no such file
     long sizeBytes(Path file) throws IOException;
 
-    /// When a file was written last, in milliseconds since 1970; empty where nobody knows.
+    /// Returns a file's modification time in milliseconds since 1970; empty if it is unknown.
     default OptionalLong lastModifiedMillis(Path file) throws IOException {
         return OptionalLong.empty();
     }
 
-    /// When a file was made, in milliseconds since 1970, or later; empty where nobody knows.
+    /// Returns a file's creation time, or a later time, in milliseconds since 1970; empty if it is unknown.
     default OptionalLong createdMillis(Path file) throws IOException {
         return lastModifiedMillis(file);
     }
@@ -92,7 +92,7 @@ public interface Storage {
 
     void syncDirectory(Path directory) throws IOException;
 
-    /// What keeps count of the maps of its files.
+    /// Returns the registry that limits this storage's mapped indexes.
     default MappedIndexes mappedIndexes() {
         return MappedIndexes.OF_PROCESS;
     }
@@ -114,16 +114,16 @@ public interface Storage {
         syncDirectory(SmallFiles.directoryOf(directory));
     }
 
-    /// One call that makes everything on the directory's file system durable, where that is cheaper than a call for
-    /// each of many files; empty where there is none that tells of every failure. It tells of those since it was
-    /// opened: so it has to be open before the first write that it is to cover.
+    /// Opens a sync of the directory's whole file system, which is cheaper than syncing many files one by one. Returns
+    /// empty if the system has none that reports every failure. It reports only failures since it was opened, so open
+    /// it before the first write that it must cover.
     default Optional<FileSystemSync> fileSystemSync(Path directory) throws IOException {
         return Optional.empty();
     }
 
     interface FileSystemSync extends Closeable {
-        /// Makes all bytes, sizes and names durable that there were before the call. After an exception nothing is
-        /// known of any of them, and no later call says anything about these.
+        /// Makes all earlier writes, sizes and names durable. After an exception their state is unknown, even if a
+        /// later call succeeds.
         void sync() throws IOException;
     }
 
@@ -156,15 +156,15 @@ public interface Storage {
         /// meanwhile.
         MemorySegment map(Arena arena, long sizeBytes) throws IOException;
 
-        /// Says that the file's name may go or become another's: it stays readable.
+        /// Keeps the file readable even if it is later renamed, replaced or unlinked.
         default void keepOpen() throws IOException {}
     }
 
-    /// One writer at a time. It need not stay open between two calls.
+    /// A small file in which a lost write is harmless. One writer at a time; the file may be closed between calls.
     interface Note extends Closeable {
         void write(long position, ByteBuffer source) throws IOException;
 
-        /// Makes durable what was written since the call before, at best.
+        /// Syncs the writes since the last call, on a best-effort basis.
         void syncData() throws IOException;
     }
 

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Errors of the operating system, told by what it calls them. An exception of the JDK has no error number, only
-/// the system's text for it, in the language of this process; so the system is asked for the texts of the numbers.
+/// Recognises operating system errors by their messages. A JDK exception has no errno, only the system's text in the
+/// process's locale. So this class looks up the text of each error number with `strerror`.
 final class SystemErrors {
     private static final Logger LOG = LoggerFactory.getLogger(SystemErrors.class);
     private static final int TEXT_BYTES_MAX = 1024;
@@ -29,14 +29,14 @@ final class SystemErrors {
 
     private final Set<String> texts;
 
-    /// @param known what they are called in English
+    /// @param known the English messages
     private SystemErrors(Set<String> known, int... numbers) {
         var all = new HashSet<>(known);
         all.addAll(textsOf(numbers));
         this.texts = Set.copyOf(all);
     }
 
-    /// Asks for the texts now: when no more files can be opened, the system cannot be asked any more.
+    /// Loads the texts early, because the lookup fails once file descriptors have run out.
     static void learn() {
         LOG.debug("no room: {}, no more files: {}", NO_ROOM.texts, NO_MORE_FILES.texts);
     }

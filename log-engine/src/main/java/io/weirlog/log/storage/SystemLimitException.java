@@ -5,8 +5,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// The operating system gives this process no more open files (EMFILE, ENFILE) or memory maps. That is no failure of
-/// the disk: what is on it is as it was, and the same call may succeed once others have closed something.
+/// The process has run out of file descriptors (EMFILE, ENFILE) or memory mappings. This is not a disk failure: the
+/// data are unchanged, and the same call may succeed once other files are closed.
 public final class SystemLimitException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -14,7 +14,7 @@ public final class SystemLimitException extends IOException {
         super(message, cause);
     }
 
-    /// This exception in place of one that says so of a file, any other as it is.
+    /// Wraps a failure in this exception if one of these limits caused it. Returns any other failure unchanged.
     public static IOException orSame(Path file, IOException failure) {
         if (failure instanceof FileSystemException refused
                 && SystemErrors.NO_MORE_FILES.isIn(Objects.requireNonNullElse(refused.getReason(), ""))) {
@@ -30,7 +30,7 @@ public final class SystemLimitException extends IOException {
         return failure;
     }
 
-    /// Whether a failure is one, or has come of one.
+    /// Whether the failure or any of its causes is an exception of this class.
     public static boolean isCauseOf(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SystemLimitException) {
