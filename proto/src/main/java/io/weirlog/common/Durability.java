@@ -2,7 +2,7 @@ package io.weirlog.common;
 
 import java.util.Optional;
 
-/// What a replica promises of a record before it counts towards the high watermark; a topic's `durability`.
+/// How a replica must store a record before it counts towards the high watermark; a topic's `durability`.
 public enum Durability {
     /// On stable storage: it survives the loss of power on every node at once.
     FSYNC("fsync"),

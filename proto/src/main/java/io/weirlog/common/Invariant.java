@@ -18,7 +18,7 @@ public final class Invariant {
         }
     }
 
-    /// The same for hot paths: no argument is boxed unless the check fails.
+    /// Checks `condition` on a hot path: no argument is boxed unless the check fails.
     @FormatMethod
     public static void check(boolean condition, String message, long first, long second) {
         if (!condition) {

@@ -5,7 +5,7 @@ package io.weirlog.common;
 public record Offset(long value) implements Comparable<Offset> {
     public Offset {
         if (value < 0) {
-            // Not by `Invariant.check`, which would box each offset that is made.
+            // Avoids `Invariant.check`, which would box every offset.
             throw new InvariantViolation("negative offset " + value);
         }
     }

@@ -11,8 +11,8 @@ public final class Spelling {
 
     private Spelling() {}
 
-    /// The one of `known` that takes the fewest edits to make from `word`; the first of several. Empty if even
-    /// that is more than half of its characters away.
+    /// Returns the word in `known` with the smallest edit distance, the first in sort order on a tie. Empty if the
+    /// distance exceeds half of that word's length.
     public static Optional<String> nearest(String word, Collection<String> known) {
         if (word.length() > WORD_CHARS_MAX) {
             return Optional.empty();

@@ -2,7 +2,7 @@ package io.weirlog.common;
 
 import java.util.Comparator;
 
-/// One partition of one creation of a topic; `partition` counts from 0.
+/// A partition, identified by its topic's id; `partition` counts from 0.
 ///
 /// The partitions of a topic have consecutive hash codes. `Set.copyOf` and `Map.copyOf` probe linearly, and take
 /// quadratic time for thousands of them.

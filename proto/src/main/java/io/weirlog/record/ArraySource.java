@@ -1,6 +1,6 @@
 package io.weirlog.record;
 
-/// Where the arrays come from that batches are built in.
+/// Supplies the arrays in which batches are built.
 public interface ArraySource {
     /// Arrays of the heap, left to the garbage collector.
     ArraySource HEAP = new ArraySource() {
@@ -11,13 +11,13 @@ public interface ArraySource {
 
         @Override
         public void giveBack(byte[] array) {
-            // Nobody refers to it any more.
+            // The garbage collector reclaims the array.
         }
     };
 
-    /// An array of at least `bytes`, with anything in it.
+    /// Returns an array of at least `bytes`, with arbitrary contents.
     byte[] take(int bytes);
 
-    /// Takes back an array that nobody reads or writes any more.
+    /// Takes back an array that is no longer in use.
     void giveBack(byte[] array);
 }

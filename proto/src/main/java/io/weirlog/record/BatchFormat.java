@@ -49,7 +49,7 @@ public final class BatchFormat {
     public static final int RECORD_COUNT_AT = 57;
     public static final int HEADER_BYTES = 61;
 
-    /// What the length field does not count: the base offset and itself.
+    /// The bytes that the length field does not count: the base offset and the field itself.
     public static final int PREFIX_BYTES = 12;
 
     public static final byte MAGIC = 2;
@@ -61,16 +61,16 @@ public final class BatchFormat {
     public static final int DELETE_HORIZON_BIT = 0x40;
     public static final int KNOWN_ATTRIBUTES_MASK = 0x7f;
 
-    /// How the format says that a batch carries no producer id.
+    /// The producer id of a batch that has none.
     public static final long NO_PRODUCER_ID = -1;
 
     public static final short NO_PRODUCER_EPOCH = -1;
     public static final int NO_SEQUENCE = -1;
 
-    /// What producers write as leader epoch: only the leader knows it.
+    /// The placeholder that producers write; the leader stamps the real epoch.
     public static final int NO_LEADER_EPOCH = -1;
 
-    /// How the format says that a record carries no timestamp.
+    /// The timestamp of a record that has none.
     public static final long NO_TIMESTAMP = -1;
 
     private BatchFormat() {}

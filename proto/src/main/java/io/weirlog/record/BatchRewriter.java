@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/// Makes batches with fewer records out of batches that are in a log, for its compaction.
+/// Rewrites stored batches with fewer records, for compaction.
 ///
-/// What is left keeps its place: base offset, last offset, epoch and producer of the batch, so that no offset moves
-/// and the next sequence of the producer can still be told; and of each record the bytes, as long as the base
-/// timestamp stays. A batch may be left without any record. Not thread-safe.
+/// A rewritten batch keeps its base offset, last offset, epoch and producer, so no offset moves and the producer's next
+/// sequence can still be derived. Each kept record is copied unchanged, unless the base timestamp changes. A batch may
+/// end up with no records. Not thread-safe.
 public final class BatchRewriter {
     private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
     private static final int RECORD_ATTRIBUTES_BYTES = 1;
@@ -22,8 +22,8 @@ public final class BatchRewriter {
 
     /// Begins the next batch.
     ///
-    /// @param deleteHorizonMillis when tombstones and markers in it may go (KIP-534), if the batch has to say so
-    ///     from now on; it takes the place of the base timestamp
+    /// @param deleteHorizonMillis a new delete horizon, after which the batch's tombstones and markers may be dropped
+    ///     (KIP-534). It replaces the base timestamp
     public void start(RecordBatch source, OptionalLong deleteHorizonMillis) {
         size = BatchFormat.HEADER_BYTES;
         recordCount = 0;
@@ -32,7 +32,7 @@ public final class BatchRewriter {
         maxTimestamp = BatchFormat.NO_TIMESTAMP;
     }
 
-    /// Takes over the current record of a reader of the source.
+    /// Copies the reader's current record from the source batch into the new one.
     public void keep(RecordReader record) {
         if (newHorizon) {
             keepMoved(record);
@@ -60,7 +60,7 @@ public final class BatchRewriter {
         return size + bytes;
     }
 
-    /// The new batch, packed as the source is. Valid until the next call.
+    /// Returns the new batch, compressed like the source. Valid until the next call.
     public ByteBuffer finish(RecordBatch source) {
         var compression = source.compression()
                 .orElseThrow(() -> new IllegalStateException("its records were read, so its compression is known"));
@@ -80,8 +80,7 @@ public final class BatchRewriter {
         return batch;
     }
 
-    /// The batch without any record: what it says of offsets and of its producer, and nothing else. Valid until the
-    /// next call.
+    /// Returns the batch's header alone, which preserves its offsets and producer. Valid until the next call.
     public ByteBuffer empty(RecordBatch source) {
         start(source, OptionalLong.of(BatchFormat.NO_TIMESTAMP));
         var batch = ByteBuffer.wrap(array, 0, BatchFormat.HEADER_BYTES).slice();

@@ -32,7 +32,7 @@ public final class CheckedBatches {
             throw new MalformedBatchException(batch + " follows a batch of epoch " + leaderEpoch);
         }
         int end = rest.position() + batch.sizeBytes();
-        // A rise may be the damage, and only the successor shows that.
+        // A higher epoch may itself be the damage, which only the next batch reveals.
         if (leaderEpoch != Integer.MIN_VALUE
                 && batch.leaderEpoch() > leaderEpoch
                 && rest.limit() - end >= BatchFormat.HEADER_BYTES

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/// How the records of a batch are packed; each writes what Kafka's clients read, and reads what they write.
+/// The compression codecs for a batch's records. Each is compatible with Kafka's clients in both directions.
 public enum Compression {
     NONE(0, "none"),
     /// One gzip member (RFC 1952).
@@ -55,7 +55,7 @@ public enum Compression {
         return Arrays.stream(BY_ID).filter(c -> c.configValue.equals(name)).findFirst();
     }
 
-    /// Packs `length` bytes of `source`, from `offset`, into a new buffer.
+    /// Compresses `length` bytes of `source`, from `offset`, into a new buffer.
     public ByteBuffer compress(byte[] source, int offset, int length) {
         var out = new GrowingBytes(Math.max(FIRST_GUESS_BYTES_MIN, length / 2), Integer.MAX_VALUE - 8);
         compress(source, offset, length, out);
@@ -92,11 +92,12 @@ public enum Compression {
         out.advance(Math.toIntExact(packed));
     }
 
-    /// Unpacks the remaining bytes of `source`, heap or direct, whose position stays. [#NONE] returns a view of it.
+    /// Decompresses the remaining bytes of `source`, heap or direct, without moving its position. [#NONE] returns a
+    /// view of it.
     ///
-    /// @param bytesMax what the result may take; memory is never allocated beyond it, whatever the bytes claim
+    /// @param bytesMax the result's maximum size; no more is allocated, whatever size the input claims
     /// @throws DecompressedTooLargeException if the result would be larger
-    /// @throws MalformedBatchException if the bytes are not what this compression writes
+    /// @throws MalformedBatchException if the bytes are not valid for this codec
     public ByteBuffer decompress(ByteBuffer source, int bytesMax) throws MalformedBatchException {
         if (this == NONE) {
             if (source.remaining() > bytesMax) {
@@ -128,7 +129,7 @@ public enum Compression {
     private static void decompressStream(InputStream unpacking, GrowingBytes out) throws IOException {
         try (unpacking) {
             while (true) {
-                // When the bound is reached one more byte tells an exact fit from a bomb.
+                // At the limit, reading one more byte distinguishes an exact fit from a decompression bomb.
                 var room = Math.min(Math.max(out.array().length - out.size(), STREAM_STEP_BYTES), out.spaceLeft());
                 if (room == 0) {
                     if (unpacking.read() >= 0) {

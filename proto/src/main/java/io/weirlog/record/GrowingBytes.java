@@ -2,8 +2,8 @@ package io.weirlog.record;
 
 import java.io.OutputStream;
 
-/// A byte array that grows up to a bound: what [java.io.ByteArrayOutputStream] is, without locks and with access
-/// to the array, so that codecs write into it directly.
+/// A byte array that grows up to a limit. It works like [java.io.ByteArrayOutputStream], but has no locks and exposes
+/// its array, so that codecs write into it directly.
 final class GrowingBytes extends OutputStream {
     private final int sizeMax;
     private final ArraySource arrays;
@@ -14,7 +14,7 @@ final class GrowingBytes extends OutputStream {
         this(initialBytes, sizeMax, ArraySource.HEAP);
     }
 
-    /// @param arrays gets back what the bytes outgrow; the last array is for whoever uses them
+    /// @param arrays supplies arrays and takes back outgrown ones; the final array belongs to the caller
     GrowingBytes(int initialBytes, int sizeMax, ArraySource arrays) {
         this.array = arrays.take(Math.min(initialBytes, sizeMax));
         this.sizeMax = sizeMax;
@@ -37,7 +37,7 @@ final class GrowingBytes extends OutputStream {
         return sizeMax;
     }
 
-    /// Says that `bytes` more of the array are in use.
+    /// Adds `bytes` to the size, for bytes that the caller writes into the array directly.
     void advance(int bytes) {
         size += bytes;
     }

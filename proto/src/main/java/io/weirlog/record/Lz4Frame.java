@@ -33,7 +33,7 @@ final class Lz4Frame {
     private static final int RATIO_MAX = 256;
     private static final int FIXED_HEADER_BYTES = 7;
 
-    // Only these two: the library's other decompressors trust their input.
+    // Uses only the safe decompressor, because the library's others trust their input.
     private static final LZ4Factory FACTORY = LZ4Factory.fastestInstance();
     private static final LZ4Compressor COMPRESSOR = FACTORY.fastCompressor();
     private static final LZ4SafeDecompressor DECOMPRESSOR = FACTORY.safeDecompressor();

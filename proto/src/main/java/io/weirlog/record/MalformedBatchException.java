@@ -1,6 +1,6 @@
 package io.weirlog.record;
 
-/// Bytes that claim to be a record batch are not one; the message says in what way.
+/// The bytes are not a valid record batch. The message gives the reason.
 public class MalformedBatchException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
 
 /// A view of one record batch inside a buffer, heap or direct; nothing is copied and the buffer's position stays.
 ///
-/// [#parse] is for bytes from outside. [#at] trusts: reading a batch that is not there gives nonsense or
-/// [IndexOutOfBoundsException].
+/// Use [#parse] for untrusted bytes. [#at] checks nothing: without a batch at that index, the accessors return garbage
+/// or throw [IndexOutOfBoundsException].
 public final class RecordBatch {
     private final ByteBuffer buffer;
     private final int start;
@@ -29,8 +29,8 @@ public final class RecordBatch {
         return new RecordBatch(buffer, start);
     }
 
-    /// The batch at the buffer's position, once its length is known to lie within the buffer and its magic to be 2.
-    /// More bytes may follow it. Its CRC and records are not looked at.
+    /// Returns the batch at the buffer's position, after checking that it fits the buffer and has magic 2. More bytes
+    /// may follow it. Its CRC and records are not checked.
     public static RecordBatch parse(ByteBuffer buffer) throws MalformedBatchException {
         if (buffer.remaining() < BatchFormat.HEADER_BYTES) {
             throw new MalformedBatchException("a batch has a header of " + BatchFormat.HEADER_BYTES
@@ -52,8 +52,7 @@ public final class RecordBatch {
         return buffer.getLong(start + BatchFormat.BASE_OFFSET_AT);
     }
 
-    /// The whole batch from base offset to last record. Negative or below the header's size if the batch is
-    /// malformed.
+    /// Returns the size including the header. A malformed batch may yield less than a header, or a negative value.
     public int sizeBytes() {
         return buffer.getInt(start + BatchFormat.LENGTH_AT) + BatchFormat.PREFIX_BYTES;
     }
@@ -80,7 +79,7 @@ public final class RecordBatch {
         return attributes() & BatchFormat.COMPRESSION_MASK;
     }
 
-    /// Empty if the batch names a compression that nobody has defined.
+    /// Returns empty if the compression id is unknown.
     public Optional<Compression> compression() {
         return Compression.fromId(compressionId());
     }
@@ -127,8 +126,8 @@ public final class RecordBatch {
         return buffer.getLong(start + BatchFormat.MAX_TIMESTAMP_AT);
     }
 
-    /// When the first record was made, as far as the header tells: where it does not, the youngest one's time; empty if
-    /// no record has a timestamp.
+    /// Returns the first record's create time if the header has it, otherwise the max timestamp. Empty if no record has
+    /// a timestamp.
     public OptionalLong firstTimestamp() {
         var base = baseTimestamp();
         var tells = timestampType() == TimestampType.CREATE_TIME && !hasDeleteHorizon() && base >= 0;
@@ -164,7 +163,7 @@ public final class RecordBatch {
         return crc() == computeCrc(buffer, start, sizeBytes());
     }
 
-    /// The records as they lie there, packed if the batch is compressed.
+    /// Returns the records as stored, without decompressing them.
     ByteBuffer packedRecords() {
         return buffer.slice(start + BatchFormat.HEADER_BYTES, sizeBytes() - BatchFormat.HEADER_BYTES);
     }
@@ -198,13 +197,13 @@ public final class RecordBatch {
         stampCrc(buffer, start);
     }
 
-    /// Says which is the latest time of the records of the batch that starts at `start`, with a new CRC.
+    /// Writes the max timestamp of the batch that starts at `start`, and updates the CRC.
     public static void stampMaxTimestamp(ByteBuffer buffer, int start, long timestampMillis) {
         buffer.putLong(start + BatchFormat.MAX_TIMESTAMP_AT, timestampMillis);
         stampCrc(buffer, start);
     }
 
-    /// Says which producer sends the batch that starts at `start`, and seals it with the CRC of that.
+    /// Writes the producer fields of the batch that starts at `start`, and updates the CRC.
     public static void stampProducer(ByteBuffer buffer, int start, long id, short epoch, int baseSequence) {
         buffer.putLong(start + BatchFormat.PRODUCER_ID_AT, id);
         buffer.putShort(start + BatchFormat.PRODUCER_EPOCH_AT, epoch);

@@ -16,7 +16,7 @@ public final class RecordBatchBuilder {
 
     private static final int NULL_LENGTH = -1;
     private static final byte RECORD_ATTRIBUTES = 0;
-    /// In place of an array that went with its batch.
+    /// The placeholder for an array that was handed over with its batch or released.
     private static final byte[] GONE = {};
 
     private final Compression compression;
@@ -38,7 +38,8 @@ public final class RecordBatchBuilder {
     }
 
     /// @param initialBytes the buffer's first size; it grows as needed
-    /// @param arrays gets back what the batch outgrows; whoever is done with a built batch gives back its array
+    /// @param arrays supplies arrays and takes back outgrown ones; the caller gives back a built batch's array after
+    ///     use
     public RecordBatchBuilder(Compression compression, int initialBytes, ArraySource arrays) {
         this.compression = compression;
         this.initialBytes = Math.max(initialBytes, BatchFormat.HEADER_BYTES);
@@ -112,12 +113,12 @@ public final class RecordBatchBuilder {
         return size + recordBytesMax(keyBytes, valueBytes, headerBytes);
     }
 
-    /// An upper bound of what one record takes; see [#headerBytesMax].
+    /// Returns an upper bound of one record's encoded size; see [#headerBytesMax].
     public static long recordBytesMax(long keyBytes, long valueBytes, long headerBytes) {
         return 5 * Varints.INT_BYTES_MAX + Varints.LONG_BYTES_MAX + 1 + keyBytes + valueBytes + headerBytes;
     }
 
-    /// An upper bound of what these headers take in a record.
+    /// Returns an upper bound of these headers' encoded size.
     public static long headerBytesMax(List<RecordHeader> headers) {
         if (headers.isEmpty()) {
             return 0;
@@ -130,8 +131,7 @@ public final class RecordBatchBuilder {
         return bytes;
     }
 
-    /// Says which producer sends the batch, for the detection of duplicates; `baseSequence` is that of the first
-    /// record.
+    /// Sets the producer fields, which brokers use to detect duplicates. `baseSequence` is the first record's sequence.
     public void producer(long id, short epoch, int baseSequence) {
         this.producerId = id;
         this.producerEpoch = epoch;
@@ -143,7 +143,7 @@ public final class RecordBatchBuilder {
         attributeBits |= BatchFormat.TRANSACTIONAL_BIT;
     }
 
-    /// Makes the batch one of the broker's markers; clients may not send such.
+    /// Makes the batch a control batch. Only brokers may write these.
     public void control() {
         attributeBits |= BatchFormat.CONTROL_BIT;
     }
@@ -157,7 +157,7 @@ public final class RecordBatchBuilder {
         return batch;
     }
 
-    /// As [#build], but without the checksum, for whoever learns only later what [RecordBatch#stampProducer] stamps.
+    /// Works like [#build], but leaves the CRC to a later call of [RecordBatch#stampProducer].
     public ByteBuffer buildUnsealed() {
         if (recordCount == 0) {
             throw new IllegalStateException("a batch needs at least one record");
@@ -189,7 +189,7 @@ public final class RecordBatchBuilder {
         producer(BatchFormat.NO_PRODUCER_ID, BatchFormat.NO_PRODUCER_EPOCH, BatchFormat.NO_SEQUENCE);
     }
 
-    /// Gives back the buffer, where no batch took it along. Only [#reset] may follow.
+    /// Gives the buffer back to its source, unless a built batch owns it. Only [#reset] may follow.
     public void release() {
         if (array.length > 0) {
             arrays.giveBack(array);
@@ -246,7 +246,7 @@ public final class RecordBatchBuilder {
         maxTimestamp = Math.max(maxTimestamp, timestampMillis);
     }
 
-    /// What [#putHeaders] writes.
+    /// Returns the number of bytes that [#putHeaders] writes.
     private static long headerBytes(List<RecordHeader> headers) {
         var bytes = (long) Varints.sizeOf(headers.size());
         for (var header : headers) {
@@ -298,7 +298,7 @@ public final class RecordBatchBuilder {
         return Varints.sizeOf(length) + (long) Math.max(length, 0);
     }
 
-    /// What [String#getBytes] will make of the text in UTF-8; a lone surrogate becomes `?`.
+    /// Returns the UTF-8 length that [String#getBytes] produces; a lone surrogate becomes `?`.
     private static int utf8Length(String text) {
         var bytes = 0;
         for (var i = 0; i < text.length(); i++) {

@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Walks over the records of one batch: call [#next], then the accessors of the current record.
 ///
-/// Everything is checked against the bytes that are really there, so hostile input ends in
-/// [MalformedBatchException]. Whether offsets rise by one is the log's affair (compaction leaves gaps), see
-/// [#offsetDelta].
+/// All lengths are checked against the available bytes, so hostile input causes a [MalformedBatchException]. The reader
+/// does not check that offsets are consecutive, because compaction leaves gaps; see [#offsetDelta].
 public final class RecordReader {
     private static final int NULL_LENGTH = -1;
     /// Key length and value length take at least one byte each.
@@ -33,7 +32,7 @@ public final class RecordReader {
     private int recordAt;
     /// Where the current record must end.
     private int recordEnd;
-    /// Where the current record goes on behind its timestamp.
+    /// The position of the current record's offset delta, just after its timestamp.
     private int offsetDeltaAt;
     private long timestampDelta;
     private int offsetDelta;
@@ -55,7 +54,7 @@ public final class RecordReader {
 
     /// Starts before the first record. An uncompressed batch is read in place.
     ///
-    /// @param decompressedBytesMax what the records may take once unpacked
+    /// @param decompressedBytesMax the maximum size of the records after decompression
     /// @throws MalformedBatchException if the batch cannot be unpacked within that bound or its count is
     /// negative
     public static RecordReader open(RecordBatch batch, int decompressedBytesMax) throws MalformedBatchException {
@@ -76,7 +75,7 @@ public final class RecordReader {
     /// All records of a batch, copied.
     public static List<Record> readAll(RecordBatch batch, int decompressedBytesMax) throws MalformedBatchException {
         var reader = open(batch, decompressedBytesMax);
-        // The count is only a claim so far; the list grows with what is really there.
+        // The count is not validated yet, so it must not decide the allocation.
         var result = new ArrayList<Record>(Math.min(batch.recordCount(), 1024));
         while (reader.next()) {
             result.add(reader.record());
@@ -84,7 +83,7 @@ public final class RecordReader {
         return result;
     }
 
-    /// Moves to the next record; false after the last one, once nothing but records was found.
+    /// Moves to the next record. Returns false after the last one, and throws if bytes follow it.
     public boolean next() throws MalformedBatchException {
         if (recordsRead == recordCount) {
             if (recordEnd != records.limit()) {
@@ -140,7 +139,7 @@ public final class RecordReader {
         return logAppendTime ? maxTimestamp : baseTimestamp + timestampDelta;
     }
 
-    /// The time that the producer gave, whatever the batch says.
+    /// Returns the producer's timestamp, even if the batch uses log append time.
     public long createTimestampMillis() {
         return baseTimestamp + timestampDelta;
     }
@@ -173,7 +172,7 @@ public final class RecordReader {
         return valueLength >= 0;
     }
 
-    /// All records as they lie there, unpacked: for those who walk over many and want no object for each.
+    /// Returns the buffer with all decompressed records, for callers that avoid an object per record.
     public ByteBuffer unpacked() {
         return records;
     }
@@ -188,7 +187,7 @@ public final class RecordReader {
         return keyLength;
     }
 
-    /// The current record from its length to its last header.
+    /// Returns the current record's encoded size, including its length field.
     public int recordBytes() {
         return recordEnd - recordAt;
     }
@@ -198,7 +197,7 @@ public final class RecordReader {
         return recordAt;
     }
 
-    /// Where in [#unpacked] the current record goes on behind its timestamp.
+    /// Returns the position in [#unpacked] of the current record's offset delta, just after its timestamp.
     int offsetDeltaPosition() {
         return offsetDeltaAt;
     }
@@ -265,7 +264,7 @@ public final class RecordReader {
 
     private int readVarint() throws MalformedBatchException {
         var first = readByte();
-        // Most are of one byte; kept apart, this is short enough to be compiled into its callers.
+        // Most varints have one byte. With the slow path in its own method, this one is small enough to inline.
         var zigzag = first >= 0 ? first : (int) readMore(first, Varints.INT_BYTES_MAX);
         return (zigzag >>> 1) ^ -(zigzag & 1);
     }
@@ -276,7 +275,7 @@ public final class RecordReader {
         return (zigzag >>> 1) ^ -(zigzag & 1);
     }
 
-    /// The bits of a number whose first byte says that more follow.
+    /// Reads the rest of a multi-byte varint, and returns it still zigzag-encoded.
     private long readMore(byte first, int bytesMax) throws MalformedBatchException {
         var bits = first & 0x7fL;
         for (var shift = 7; shift < 7 * bytesMax; shift += 7) {

@@ -62,7 +62,7 @@ final class SnappyFraming {
     private static void decompressBlock(byte[] source, int offset, int length, GrowingBytes out)
             throws MalformedBatchException {
         try {
-            // The claimed length is believed only up to the bound; the library refuses blocks that do not match it.
+            // The claimed length is checked against the limit; the library refuses blocks that do not match it.
             var unpacked = Snappy.uncompressedLength(source, offset, length);
             if (unpacked < 0 || unpacked > out.spaceLeft()) {
                 throw new DecompressedTooLargeException(out.sizeMax());

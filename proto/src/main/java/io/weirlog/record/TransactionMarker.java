@@ -19,7 +19,7 @@ public record TransactionMarker(long producerId, short producerEpoch, Outcome ou
     private static final int KEY_BYTES = 4;
     private static final int VALUE_BYTES = 6;
     private static final int BATCH_BYTES = 128;
-    /// No control record that is known comes near this.
+    /// No known control record comes near this size.
     private static final int RECORD_BYTES_MAX = 64 << 10;
 
     public enum Outcome {
@@ -27,7 +27,7 @@ public record TransactionMarker(long producerId, short producerEpoch, Outcome ou
         COMMIT
     }
 
-    /// The batch that says so, without offset and leader epoch.
+    /// Encodes this marker as a control batch. The log stamps its offset and leader epoch later.
     public ByteBuffer encode(long nowMillis) {
         var builder = new RecordBatchBuilder(Compression.NONE, BATCH_BYTES);
         builder.producer(producerId, producerEpoch, BatchFormat.NO_SEQUENCE);

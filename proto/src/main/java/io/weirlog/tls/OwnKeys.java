@@ -23,7 +23,7 @@ final class OwnKeys extends X509ExtendedKeyManager {
 
     private record Versions(long newest, Map<Long, TlsMaterial.Own> byNumber) {}
 
-    /// For one caller at a time.
+    /// Makes this certificate and key the newest version. Calls must not overlap.
     void install(TlsMaterial material) {
         if (material.own().isEmpty()) {
             return;
@@ -52,7 +52,7 @@ final class OwnKeys extends X509ExtendedKeyManager {
                 .map(number -> versions.byNumber().get(number));
     }
 
-    /// Shown whatever authorities the other side names: then it can say what is wrong with it.
+    /// Presents the certificate whichever issuers the peer asks for, so that the peer can report why it refuses it.
     @Override
     public @Nullable String chooseEngineClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {

@@ -14,7 +14,7 @@ public final class PeerRefusedException extends CertificateException {
         NOT_YET_VALID,
         UNKNOWN_AUTHORITY,
         WRONG_HOST,
-        /// It is not of those that this port is for.
+        /// The certificate is valid, but is not allowed on this port.
         NOT_ALLOWED,
         OTHER
     }

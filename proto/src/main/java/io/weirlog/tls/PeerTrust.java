@@ -64,7 +64,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
 
     private static PeerRefusedException refused(
             X509Certificate certificate, @Nullable String host, Authorities by, CertificateException e) {
-        // The cause stays the JDK's: from it the alert is chosen that the other side is told.
+        // Keeps the JDK's cause, which determines the TLS alert that the peer receives.
         Throwable cause = e.getCause() == null ? e : e.getCause();
         String who = name(certificate);
         if (has(e, CertificateExpiredException.class)) {

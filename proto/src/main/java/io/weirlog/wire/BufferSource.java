@@ -2,14 +2,14 @@ package io.weirlog.wire;
 
 import java.nio.ByteBuffer;
 
-/// Where memory for received messages comes from.
+/// Supplies the memory for received messages.
 public interface BufferSource {
     /// Memory of the heap, left to the garbage collector.
     BufferSource HEAP = bytes -> new Lease(ByteBuffer.allocate(bytes), () -> {});
 
-    /// Memory of exactly `bytes`; the gRPC message limit has bounded that number before.
+    /// Returns a buffer of exactly `bytes`. The gRPC message limit has already bounded that size.
     Lease take(int bytes);
 
-    /// A buffer at position 0 and what gives it back.
+    /// A buffer at position 0, and the callback that releases it.
     record Lease(ByteBuffer buffer, Runnable release) {}
 }

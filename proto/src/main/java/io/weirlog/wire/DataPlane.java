@@ -44,7 +44,7 @@ public final class DataPlane {
     private final MethodDescriptor<FetchRequest, Framed<FetchResponse>> fetch;
     private final MethodDescriptor<ConsumeRequest, Framed<ConsumeResponse>> consume;
 
-    /// Methods whose received payloads lie in memory of `buffers` unless the network's own will do.
+    /// Creates the methods. Received payloads are copied to memory from `buffers`, unless they stay in network memory.
     public DataPlane(BufferSource buffers) {
         append = ProducerServiceGrpc.getAppendMethod().toBuilder(
                         new FramedMarshaller<>(APPEND, buffers), plain(AppendResponse.getDefaultInstance()))

@@ -3,8 +3,7 @@ package io.weirlog.wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A message as it goes over the wire, whose payloads still lie where they were. To be closed by whoever asked for
-/// it.
+/// A message in its wire format, whose payloads have not been copied yet. The caller must close it.
 public interface EncodedMessage extends AutoCloseable {
     /// Length in bytes.
     int length();

@@ -3,10 +3,10 @@ package io.weirlog.wire;
 import com.google.protobuf.MessageLite;
 import java.util.List;
 
-/// A protobuf message and the payloads that belong into it on the wire.
+/// A protobuf message and the payloads that are embedded in it on the wire.
 ///
-/// Where the message repeats the part with the payload, there is one payload for each part, [Payload#NONE] where a part
-/// has none; otherwise there is at most one.
+/// A message with repeated parts has one payload for each part, with [Payload#NONE] for a part without one. Any other
+/// message has at most one.
 public record Framed<M extends MessageLite>(M message, List<Payload> payloads) implements AutoCloseable {
     public Framed {
         payloads = List.copyOf(payloads);

@@ -9,8 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits a received message, in one piece of memory, into its protobuf part and its payloads, which stay where they
-/// are.
+/// Splits a received message in one contiguous buffer into its protobuf part and its payloads, which are not copied.
 final class FramedDecoder<M extends MessageLite> {
     private final FramedLayout<M> layout;
     private final ByteBuffer input;

@@ -49,7 +49,7 @@ final class FramedEncoder extends InputStream implements Drainable, KnownLength,
         }
     }
 
-    /// Everything of a part but the payload's own bytes.
+    /// Encodes a part up to and including its payload's tag and length.
     private static byte[] head(MessageLite part, int partField, int payloadField, Payload payload) throws IOException {
         var partBytes = part.getSerializedSize();
         var announceBytes = payload.isEmpty()

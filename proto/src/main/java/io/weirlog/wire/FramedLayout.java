@@ -5,7 +5,7 @@ import com.google.protobuf.Parser;
 import java.util.List;
 import java.util.function.Function;
 
-/// Where in a message type its payloads are.
+/// Describes which fields of a message type hold payloads.
 ///
 /// ```
 /// flat    message { ...; bytes payload = 15 }

@@ -13,12 +13,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Marshals [Framed] messages: out, payloads are drained from where they lie; in, they stay in network memory when it
-/// is in one piece, and are gathered into one buffer by a single copy when it is not. Small messages are always
+/// Marshals [Framed] messages. Outgoing payloads are drained straight from their source. Incoming ones stay in network
+/// memory if it is contiguous, and are otherwise gathered into one buffer by a single copy. Small messages are always
 /// copied.
 public final class FramedMarshaller<M extends MessageLite> implements Marshaller<Framed<M>> {
-    /// A message that stays in network memory keeps all that was read with it, up to a frame of 256 KiB, but memory
-    /// bounds count only the message.
+    /// Smaller messages are copied. A message left in network memory pins everything read with it, up to a frame of 256
+    /// KiB, but the memory limits count only the message.
     private static final int KEPT_BYTES_MIN = 16 << 10;
 
     private final FramedLayout<M> layout;
@@ -58,8 +58,8 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
         return new FramedEncoder(framed, layout);
     }
 
-    /// Takes a whole message over, whose payloads stay where they are. Offsets are stamped into these later, so the
-    /// memory must be writable.
+    /// Decodes a whole message and takes ownership of its memory, without copying the payloads. The memory must be
+    /// writable, because offsets are stamped into them later.
     public Framed<M> decode(BufferSource.Lease memory) throws IOException {
         var decoder = new FramedDecoder<>(layout, memory.buffer());
         M message;
@@ -85,7 +85,7 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
 
     private BufferSource.Lease contiguous(InputStream stream) throws IOException {
         if (!(stream instanceof KnownLength)) {
-            // A compressed message: gRPC bounds what comes out of it by its message limit.
+            // The message is compressed. gRPC's message limit bounds its decompressed size.
             return new BufferSource.Lease(ByteBuffer.wrap(stream.readAllBytes()), () -> {});
         }
         var length = stream.available();

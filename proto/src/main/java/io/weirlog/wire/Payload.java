@@ -33,8 +33,7 @@ public interface Payload extends AutoCloseable {
         return of(buffer, () -> {});
     }
 
-    /// The same over memory that `release` gives back, once the payload and all that [ReceivedPayload#share] it are
-    /// closed.
+    /// Wraps a buffer, and runs `release` once the payload and all results of [ReceivedPayload#share] are closed.
     static ReceivedPayload of(ByteBuffer buffer, Runnable release) {
         return new ReceivedPayload(buffer, release);
     }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Turns a [Problem] into the gRPC status that says the same, and back.
+/// Converts between a [Problem] and the equivalent gRPC status.
 public final class Problems {
     /// The ErrorInfo domain of all reasons in [ErrorReason].
     public static final String DOMAIN = "weirlog";
@@ -45,7 +45,7 @@ public final class Problems {
                 .build();
     }
 
-    /// The same problem with the advice to wait that long and try again.
+    /// Returns the problem with a retry delay.
     public static Problem retryAfterMillis(Problem problem, long delayMillis) {
         return problem.toBuilder()
                 .setRetryDelay(Duration.newBuilder()
@@ -58,7 +58,7 @@ public final class Problems {
         return StatusProto.toStatusRuntimeException(statusProto(problem, problem.getMetadataMap()));
     }
 
-    /// The status of a failed append: it tells besides whether the records may be in the log.
+    /// Returns the status of a failed append, which also reports whether the records may be in the log.
     public static StatusRuntimeException toStatus(Problem problem, AppendOutcome outcome) {
         var metadata = new TreeMap<>(problem.getMetadataMap());
         metadata.put(OUTCOME_KEY, outcome.name().substring(OUTCOME_PREFIX.length()));
@@ -89,7 +89,7 @@ public final class Problems {
                 : reason.name().substring(REASON_PREFIX.length());
     }
 
-    /// What a failed call says; a failure that no broker explained, such as a lost connection, has no reason.
+    /// Extracts a failed call's problem. A failure that no broker explained, such as a lost connection, has no reason.
     public static Problem fromThrowable(Throwable failure) {
         var status = StatusProto.fromThrowable(failure);
         if (status == null) {
@@ -118,7 +118,7 @@ public final class Problems {
         return problem.build();
     }
 
-    /// What a failed Append says of its records; empty if it does not say.
+    /// Returns the outcome of a failed append; empty if the problem has none.
     public static Optional<AppendOutcome> outcome(Problem problem) {
         var name = problem.getMetadataMap().get(OUTCOME_KEY);
         for (var outcome : AppendOutcome.values()) {

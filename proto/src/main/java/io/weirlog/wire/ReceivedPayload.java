@@ -12,9 +12,9 @@ public final class ReceivedPayload implements Payload {
     private final SharedLease lease;
     private boolean closed;
 
-    /// One over the remaining bytes of `buffer`, which must stay as they are until it is closed.
+    /// Wraps the remaining bytes of `buffer`, which must not change until the payload is closed.
     ///
-    /// @param release run once, when the payload and all that [#share] made of it are closed
+    /// @param release runs once, when the payload and all results of [#share] are closed
     public static ReceivedPayload of(ByteBuffer buffer, Runnable release) {
         return new ReceivedPayload(buffer, release);
     }

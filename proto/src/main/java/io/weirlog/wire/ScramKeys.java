@@ -21,7 +21,7 @@ public record ScramKeys(int keyBytes) {
         return keyBytes * Byte.SIZE;
     }
 
-    /// Takes some ten milliseconds.
+    /// Derives the salted password with PBKDF2, which takes tens of milliseconds.
     public byte[] salted(char[] password, byte[] salt, int iterations) {
         var spec = new PBEKeySpec(password, salt, iterations, bits());
         try {

@@ -12,7 +12,7 @@ final class SharedLease {
         this.holders = new AtomicInteger(holders);
     }
 
-    /// One holder more; only for somebody who holds it already.
+    /// Adds a holder. The caller must already be one.
     void retain() {
         holders.incrementAndGet();
     }
