@@ -13,7 +13,7 @@ abstract sealed class AbstractSendWindow<B, E extends AbstractSendWindow.Entry<B
     static class Entry<B> {
         final B batch;
         boolean inFlight = true;
-        /// Its records have failed by their timeout.
+        /// Whether its records have already failed with the delivery timeout.
         boolean expired;
 
         Entry(B batch) {
@@ -52,7 +52,7 @@ abstract sealed class AbstractSendWindow<B, E extends AbstractSendWindow.Entry<B
     final Optional<E> firstWaiting() {
         var inFlight = inFlightCount();
         if (inFlight == entries.size() || inFlight >= sizeMax) {
-            // There may be more than that after a split, and a leader remembers no more.
+            // A split can leave more than sizeMax entries, but a leader remembers only a limited number of batches.
             return Optional.empty();
         }
         var waiting = Optional.<E>empty();

@@ -115,7 +115,7 @@ final class AccessProtos {
     static Quota quota(SubjectQuota quota) {
         var limits = new EnumMap<QuotaKey, Double>(QuotaKey.class);
         for (var key : QuotaKey.values()) {
-            // One that this client does not know is left out.
+            // Limits that this client does not know are skipped.
             if (quota.getLimitsMap().containsKey(text(key))) {
                 limits.put(key, quota.getLimitsOrThrow(text(key)));
             }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Looks now and then whether topics that are read whole have more partitions than before. For the consumer's
-/// thread; answers come on others.
+/// Periodically checks whether the subscribed topics have new partitions. Only the consumer's thread calls it;
+/// responses arrive on network threads.
 final class AddedPartitions {
     private final Collection<String> topics;
     private final UnaryCalls calls;
@@ -28,7 +28,7 @@ final class AddedPartitions {
         this.ageNanosMax = calls.connections().config().metadataMaxAge().toNanos();
     }
 
-    /// Asks if it is time; returns what was answered since this was called before.
+    /// Requests metadata if that is due, and returns the topics received since the last call.
     Collection<Topic> look() {
         if (topics.isEmpty()) {
             return List.of();
@@ -60,7 +60,7 @@ final class AddedPartitions {
 
                     @Override
                     public void failed(Problem problem) {
-                        // It is asked again.
+                        // The next periodic check retries.
                     }
                 });
     }

@@ -25,15 +25,15 @@ record Address(String host, int port) {
         return port < 1 || port > 65_535 ? Optional.empty() : host.map(name -> new Address(name, port));
     }
 
-    /// @throws IllegalArgumentException if it is no address
+    /// @throws IllegalArgumentException if the address is malformed
     static Address parse(String text) {
         return tryParse(text)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "\"" + text + "\" is no broker address: write host:port, such as 127.0.0.1:7171"));
     }
 
-    /// A channel to there. gRPC refuses host names that are none by the book, such as Docker's with an underscore.
-    /// Those are looked up here, each time that a channel is made; one that is not found cannot be reached.
+    /// Returns a channel builder for this address. gRPC rejects nonstandard host names, such as Docker's with an
+    /// underscore, so those are resolved here for each new channel. An unresolvable name gives an unreachable channel.
     NettyChannelBuilder channel() {
         try {
             return NettyChannelBuilder.forAddress(host, port);
@@ -44,7 +44,7 @@ record Address(String host, int port) {
 
     private InetSocketAddress resolved() {
         try {
-            // Without its name.
+            // Strip the host name, which gRPC would reject.
             return new InetSocketAddress(
                     InetAddress.getByAddress(InetAddress.getByName(host).getAddress()), port);
         } catch (UnknownHostException e) {

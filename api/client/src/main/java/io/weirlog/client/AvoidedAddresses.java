@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Which brokers could not be reached lately: others are asked first, and pass requests on, for a time that
-/// doubles with each failure. Pure but for its lock: several threads fail and succeed.
+/// Tracks recently unreachable brokers. Their requests go through other brokers for a period that doubles with each
+/// failure. Thread-safe, and has no clock or I/O.
 final class AvoidedAddresses {
     private static final Backoff AVOIDED = new Backoff(5_000, 320_000);
-    /// Brokers come and go under new addresses; the oldest entries are forgotten.
+    /// The size at which expired entries are evicted, because broker addresses can keep changing.
     private static final int ADDRESSES_MAX = 10_000;
 
     private final Map<Address, Failures> failures = new HashMap<>();
@@ -33,7 +33,7 @@ final class AvoidedAddresses {
         failures.remove(address);
     }
 
-    /// Whether nothing speaks against trying it now.
+    /// Returns whether the address is not being avoided now.
     synchronized boolean isWorthTrying(Address address, long nowNanos) {
         var failed = failures.get(address);
         return failed == null || nowNanos - failed.untilNanos() >= 0;

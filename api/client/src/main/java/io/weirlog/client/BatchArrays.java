@@ -6,13 +6,12 @@ import java.util.Deque;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// The arrays of batches that are done, for the next ones. To allocate, clear and collect new ones costs more than all
-/// else that a record takes. Thread-safe.
+/// Pools the arrays of completed batches. Allocating, zeroing and collecting new arrays would cost more than all other
+/// work for a record. Thread-safe.
 ///
-/// Sizes go up in steps of an eighth, so that little of an array stays empty. Free arrays take no more than what
-/// records have left of the producer's memory, plus an eighth of it. Without that, arrays of rare sizes would displace
-/// those of each burst of acknowledgements. Arrays go when nobody has needed them for a while, and when batches of
-/// other sizes need their room.
+/// Size classes grow in steps of an eighth, which wastes little space. Pooled arrays are limited to the producer's free
+/// buffer memory plus an eighth of its total. Without that margin, rare sizes would displace the arrays freed by each
+/// burst of acknowledgements. Arrays are evicted when they stay unused or other sizes need the space.
 final class BatchArrays implements ArraySource {
     private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
     private static final int STEPS = 8;
@@ -27,7 +26,7 @@ final class BatchArrays implements ArraySource {
     private static final class Shelf {
         /// The one that was used last is at the end.
         private final Deque<byte[]> arrays = new ArrayDeque<>();
-        /// How many were free ever since [#trim].
+        /// The number of arrays unused since the last [#trim].
         private int idle;
     }
 
@@ -62,7 +61,7 @@ final class BatchArrays implements ArraySource {
         return memory.freeBytes() + Math.min(memory.sizeBytes() / SPARE_PART, Long.MAX_VALUE - memory.sizeBytes());
     }
 
-    /// Lets go of arrays that were free while records had left more, the largest first.
+    /// Evicts arrays, largest first, until the pool is within its current limit.
     private void makeRoom() {
         var bytesMax = freeBytesMax();
         for (var shelf : free.descendingMap().values()) {
@@ -81,7 +80,7 @@ final class BatchArrays implements ArraySource {
         }
     }
 
-    /// Lets go of the arrays that nobody has needed since this was called before.
+    /// Evicts the arrays that have been unused since the last call.
     synchronized void trim() {
         for (var shelf : free.values()) {
             for (; shelf.idle > 0; shelf.idle--) {
@@ -92,7 +91,7 @@ final class BatchArrays implements ArraySource {
         free.values().removeIf(shelf -> shelf.arrays.isEmpty());
     }
 
-    /// Keeps no array any more: a program may keep a producer that it has closed.
+    /// Empties and disables the pool, because an application may keep a reference to a closed producer.
     synchronized void close() {
         closed = true;
         free.clear();

@@ -25,7 +25,7 @@ final class BatchCursor implements AutoCloseable {
     /// The batch that is being read; null between two batches.
     private @Nullable RecordBatch batch;
     private @Nullable RecordReader reader;
-    /// Of `batch`: one object for all of its records.
+    /// The leader epoch of `batch`, allocated once for all its records.
     private OptionalInt leaderEpoch = OptionalInt.empty();
 
     BatchCursor(PartitionReading reading, Framed<ConsumeResponse> framed) {
@@ -50,8 +50,8 @@ final class BatchCursor implements AutoCloseable {
         return sizeBytes;
     }
 
-    /// Adds records until `records` has `recordsMax`; true if there are none left here. After any other failure
-    /// than that of the bytes, such as a lack of memory, it goes on with the record that it could not add.
+    /// Adds records until `records` has `recordsMax`, and returns true if the message is exhausted. After a failure
+    /// other than corruption, such as running out of memory, the next call retries the same record.
     ///
     /// @throws MalformedBatchException if the bytes are damaged; the records added before are good
     boolean readInto(List<ConsumerRecord> records, int recordsMax) throws MalformedBatchException {
@@ -93,7 +93,8 @@ final class BatchCursor implements AutoCloseable {
         return readRecord(reader, records);
     }
 
-    /// Whether readers of committed records are not to see it. The broker tells that to them alone.
+    /// Returns whether the batch belongs to an aborted transaction. Brokers list those only for read-committed
+    /// consumers.
     private boolean isAborted(RecordBatch next) {
         return next.isTransactional()
                 && message.getAbortedTransactionsList().stream()
@@ -118,7 +119,7 @@ final class BatchCursor implements AutoCloseable {
                     from.keyCopy(),
                     from.valueCopy(),
                     from.headers()));
-            // Only now: a record that could not be made is not read.
+            // Advance the position last, so that a record whose copy failed is not skipped.
             reading.returned(from.offset(), leaderEpoch);
         }
         return true;

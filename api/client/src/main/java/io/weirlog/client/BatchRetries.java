@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /// Decides whether a batch that was refused, unanswered, too large or late is sent again, split or failed.
 /// The [Sender] does the sending. Belongs to the sender's thread.
 final class BatchRetries {
-    /// A refusal may also come late because the broker has waited for what was missing.
+    /// Caps the estimated duration of an attempt. A rejection may have been slow only because the broker waited.
     private static final long ATTEMPT_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
     private final ProducerOptions options;
@@ -59,7 +59,7 @@ final class BatchRetries {
         } else if (reason == ErrorReason.ERROR_REASON_PRODUCER_FENCED) {
             completions.end(lane.window().rejected(batch), problem);
             if (lane.window().producer().isPresent()) {
-                // Otherwise it is about a transaction before this one.
+                // If the window has no producer identity, the error concerns an earlier transaction.
                 return Optional.of(problem);
             }
         } else if (isOfOneRecord(reason)
@@ -75,7 +75,7 @@ final class BatchRetries {
         return Optional.empty();
     }
 
-    /// Whether fewer records may be taken where these are not: one bad record fails alone (KIP-126, KIP-467).
+    /// Returns whether splitting the batch may help, so that one bad record fails alone (KIP-126, KIP-467).
     private static boolean isOfOneRecord(ErrorReason reason) {
         return reason == ErrorReason.ERROR_REASON_BATCH_TOO_LARGE
                 || reason == ErrorReason.ERROR_REASON_RECORD_TOO_LARGE
@@ -89,8 +89,8 @@ final class BatchRetries {
         return halves;
     }
 
-    /// An attempt that the deadline cuts off would leave unknown what is certain now. The next one takes as
-    /// long as the last, or so.
+    /// Retries a rejected batch only if there is time for an attempt as long as the last one. An attempt cut off by the
+    /// deadline would turn a known outcome into an unknown one.
     private void onRefused(PartitionLane lane, ProducerBatch batch, Problem problem) {
         var nowNanos = System.nanoTime();
         var attemptNanos = Math.min(nowNanos - batch.sentNanos(), ATTEMPT_NANOS_MAX);
@@ -121,9 +121,10 @@ final class BatchRetries {
         }
     }
 
-    /// Sent, the batch would end the stream, and take down what is in flight with it.
+    /// Splits or fails a batch above the broker's request limit. Sending it would end the stream and lose all its
+    /// requests in flight.
     ///
-    /// @param inWindow whether it was sent before, as to a broker that takes more
+    /// @param inWindow whether the batch was sent before, for example to a broker with a higher limit
     void onTooLarge(PartitionLane lane, ProducerBatch batch, boolean inWindow, Problem problem) {
         var mayGoInParts = batch.recordCount() > 1;
         if (inWindow && mayGoInParts && lane.window().maySplit(batch)) {
@@ -137,8 +138,7 @@ final class BatchRetries {
         }
     }
 
-    /// Fails what has taken too long. A batch in flight keeps its place in the window until its stream is done
-    /// with it.
+    /// Fails the batches past the delivery timeout. One in flight stays in the window until its attempt ends.
     void failLate(Collection<PartitionLane> lanes, long nowNanos) {
         for (var lane : lanes) {
             for (var batch : lane.takeExpired(nowNanos)) {

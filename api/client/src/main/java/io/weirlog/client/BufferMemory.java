@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Counts the bytes of records that are handed over and not yet done, and makes senders wait when there are too many.
+/// Counts the bytes of pending records, and blocks sending threads when the buffer is full.
 ///
 /// Without waiters a reservation is one compare-and-set. The lock is only for waiting: first come, first served, and
 /// nobody overtakes a waiter, so a large record is not starved by small ones.
@@ -28,7 +28,7 @@ final class BufferMemory {
         return waiters.get() == 0 && tryTake(bytes);
     }
 
-    /// False if there was no room for so long.
+    /// Reserves memory, and returns false if it does not become available within the timeout.
     boolean reserve(long bytes, long timeoutNanos) throws InterruptedException {
         if (tryReserve(bytes)) {
             return true;
@@ -89,7 +89,7 @@ final class BufferMemory {
         }
     }
 
-    /// Whether someone waits for room: then nothing should linger.
+    /// Returns whether a thread is waiting for memory, in which case batches should not linger.
     boolean isShort() {
         return waiters.get() > 0;
     }

@@ -2,9 +2,9 @@ package io.weirlog.client;
 
 import java.time.Duration;
 
-/// Refuses options that cannot be, where they are given.
+/// Validates option values when they are set.
 final class Checks {
-    /// Long enough for anything, short enough to be counted in nanoseconds from now.
+    /// The cap on durations, which keeps nanosecond deadlines from overflowing.
     private static final Duration DURATION_MAX = Duration.ofDays(10_000);
 
     private Checks() {}

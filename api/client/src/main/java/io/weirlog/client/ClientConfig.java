@@ -10,7 +10,7 @@ import java.util.Optional;
 /// @param metadataMaxAge how often to look for partitions that were added
 /// @param maxMessageBytes the largest message taken from a broker
 /// @param tls absent: connections are not secured
-/// @param login absent: calls say nothing of who makes them, unless a certificate does
+/// @param login absent if calls are anonymous or authenticated by a certificate
 record ClientConfig(
         List<Address> bootstrap,
         String clientId,

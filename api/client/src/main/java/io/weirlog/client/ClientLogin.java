@@ -14,9 +14,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/// How the calls of a client prove who makes them.
+/// Authenticates a client's calls.
 ///
-/// @param perChannel makes what adds the proof to the calls of one connection
+/// @param perChannel creates the interceptor that adds credentials to one connection's calls
 record ClientLogin(Supplier<ClientInterceptor> perChannel) {
     static final Metadata.Key<String> HEADER = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -39,7 +39,7 @@ record ClientLogin(Supplier<ClientInterceptor> perChannel) {
         return new ClientLogin(() -> new PasswordLogin(user, own, mechanism));
     }
 
-    /// @throws IllegalArgumentException if it cannot be a token
+    /// @throws IllegalArgumentException if the token is empty, or is not printable ASCII without spaces
     private static String checked(String token) {
         if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw new IllegalArgumentException("a token must be ASCII without spaces");

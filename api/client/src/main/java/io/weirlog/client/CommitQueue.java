@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The commits of one stream, one under way at a time, so that a late one never undoes a later one. What is asked
-/// for meanwhile waits and goes as one commit, the newest position of each partition. Pure.
+/// Queues a stream's commits and keeps only one in flight, so that a delayed commit never overwrites a newer one.
+/// Waiting requests are merged into one commit with the newest position of each partition. Pure.
 final class CommitQueue {
-    /// What a broker takes in one request.
+    /// The broker's limit for one request.
     private static final int POSITIONS_MAX = 10_000;
 
     private final List<Request> waiting = new ArrayList<>();
@@ -22,19 +22,19 @@ final class CommitQueue {
     private int attempts;
     private boolean pausing;
 
-    /// @param untilNanos until when it is tried again after trouble that may pass
+    /// @param untilNanos the deadline for retries after transient errors
     record Request(List<CommitPosition> positions, long untilNanos, CompletableFuture<Void> done) {}
 
-    /// What an answer means.
+    /// The action that a commit response requires.
     sealed interface Result {}
 
-    /// These are over.
+    /// These requests are complete.
     record Over(List<Request> requests, Optional<Problem> problem) implements Result {}
 
-    /// Nothing is over: [#resume] after a while.
+    /// The commit must be retried: call [#resume] after the delay.
     record Again(long delayMillis) implements Result {}
 
-    /// The answer is none of what is under way.
+    /// The response does not match a commit in flight.
     record Nothing() implements Result {}
 
     void add(Request request) {
@@ -64,7 +64,7 @@ final class CommitQueue {
                 .build());
     }
 
-    /// @param jitter of [0, 1): spreads the retries of many clients
+    /// @param jitter a random value in [0, 1) that spreads the retries of many clients
     Result answered(Committed answer, long nowNanos, double jitter) {
         if (underway.isEmpty() || answer.getCommitId() != lastId) {
             return new Nothing();
@@ -82,12 +82,12 @@ final class CommitQueue {
         return new Over(requests, answer.hasProblem() ? Optional.of(answer.getProblem()) : Optional.empty());
     }
 
-    /// The while is over.
+    /// Ends the retry backoff.
     void resume() {
         pausing = false;
     }
 
-    /// The stream is over: all that was asked for.
+    /// Removes and returns all pending requests when the stream ends.
     List<Request> end() {
         var all = new ArrayList<>(underway);
         all.addAll(waiting);

@@ -22,7 +22,7 @@ final class CompletionThread {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /// The same result for a user.
+    /// Returns a future with the same result whose callbacks do not run on a network thread.
     <T> CompletableFuture<T> passedOn(CompletableFuture<T> answer) {
         return answer.isDone() ? answer : answer.whenCompleteAsync((result, failure) -> {}, thread);
     }

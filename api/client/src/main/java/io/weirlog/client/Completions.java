@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// Ends batches: frees their memory and tells their callbacks, each batch once. Belongs to the sender's thread.
+/// Completes each batch once: frees its memory and runs its callbacks. Only the sender thread uses it.
 final class Completions {
     private final ProducerOptions options;
     private final RecordAccumulator accumulator;
-    /// Since when the callbacks of one batch are being called; empty: none are.
+    /// The time at which the current batch's callbacks started; empty if none are running.
     private volatile OptionalLong callingNanos = OptionalLong.empty();
 
     Completions(ProducerOptions options, RecordAccumulator accumulator) {
@@ -42,7 +42,7 @@ final class Completions {
         callingNanos = OptionalLong.empty();
     }
 
-    /// For how long the callbacks of one batch have kept the producer from everything else. Any thread.
+    /// Returns how long the current batch's callbacks have occupied the sender thread. Any thread may call it.
     Duration calling() {
         var since = callingNanos;
         return since.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since.getAsLong());
@@ -52,7 +52,7 @@ final class Completions {
         fail(batch, problem, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
     }
 
-    /// Ends batches for whose end `problem` is the reason.
+    /// Fails the batches that ended because of `problem`.
     void end(List<SendWindow.Ended<ProducerBatch>> ended, Problem problem) {
         for (var one : ended) {
             switch (one.fate()) {
@@ -63,7 +63,7 @@ final class Completions {
         }
     }
 
-    /// Ends batches whose time is over.
+    /// Fails the batches that exceeded the delivery timeout.
     void endLate(List<SendWindow.Ended<ProducerBatch>> ended) {
         for (var one : ended) {
             switch (one.fate()) {
@@ -94,7 +94,7 @@ final class Completions {
                                 + " are in the log already: sending these again would change their order"));
     }
 
-    /// For batches that cannot be numbered anew.
+    /// Returns the error for batches that cannot safely get new sequence numbers.
     static Problem sequenceBroken() {
         return Problems.problem(
                 Status.Code.ABORTED,

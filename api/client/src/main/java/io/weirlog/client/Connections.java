@@ -81,7 +81,7 @@ final class Connections implements AutoCloseable {
                 .keepAliveTime(KEEP_ALIVE_TIME.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .idleTimeout(IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                // Callbacks only put what came into queues: a thread hop would cost more than they do.
+                // Callbacks only enqueue messages, which costs less than a thread hop.
                 .directExecutor()
                 // Whether a request may be repeated is decided here, and gRPC's own retries would buffer every message.
                 .disableRetry()
@@ -90,7 +90,8 @@ final class Connections implements AutoCloseable {
                 .build();
     }
 
-    /// Quotas count by it. The first message of a stream has it too, and there it may have any characters.
+    /// Returns the client id header, which quotas use. It is omitted unless the id is printable ASCII. A stream's first
+    /// message also carries the id, without that restriction.
     private Metadata name() {
         var headers = new Metadata();
         if (config.clientId().chars().allMatch(c -> c >= ' ' && c <= '~')) {
@@ -99,8 +100,8 @@ final class Connections implements AutoCloseable {
         return headers;
     }
 
-    /// Says that `channel` did not reach its broker, or soon will not: others are asked first, and the next attempt at
-    /// this one starts afresh instead of waiting for gRPC's own growing delay. What is under way goes on.
+    /// Marks a broker as unreachable or stopping, so that others are tried first. Discards the channel, so that the
+    /// next attempt skips gRPC's reconnect backoff. Calls in progress continue.
     void unreachable(Address address, ManagedChannel channel) {
         avoid(address);
         if (channels.remove(address, channel)) {
@@ -108,19 +109,18 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    /// Says that others should be asked first for a while.
+    /// Makes requests prefer other brokers for a while.
     void avoid(Address address) {
         avoided.failed(address, System.nanoTime());
         lookElsewhere(address);
     }
 
-    /// Says that a broker may hang: what any broker answers is asked of another one.
+    /// Switches requests that any broker can serve away from this one, which may be hanging.
     void lookElsewhere(Address address) {
         brokers.next(address);
     }
 
-    /// Says that a broker has answered. Now and then it is asked who the others are, so that one can be asked when
-    /// it goes.
+    /// Records that a broker responded. Periodically fetches the broker list from it, for failover.
     void reached(Address address) {
         avoided.reached(address);
         if (brokers.takeDue(System.nanoTime()) && !isClosed()) {
@@ -147,7 +147,7 @@ final class Connections implements AutoCloseable {
 
         @Override
         public void onCompleted() {
-            // The answer was all.
+            // onNext has handled the only response.
         }
     }
 
@@ -159,7 +159,7 @@ final class Connections implements AutoCloseable {
         return closed.getCount() == 0;
     }
 
-    /// Waits, but not beyond the client's end.
+    /// Sleeps until the time has passed or the client is closed.
     ///
     /// @throws IllegalStateException if the client was closed meanwhile
     void pause(long millis) throws InterruptedException {

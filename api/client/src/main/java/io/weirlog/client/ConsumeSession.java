@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// A consumer's stream of explicit partitions, which each new stream reads where the one before had stopped. Only
-/// [#interrupt] may come from another thread than the consumer's.
+/// A consumer's session for explicitly assigned partitions. Each new stream resumes where the previous one stopped.
+/// Only [#interrupt] may be called from outside the consumer's thread.
 final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.Source {
     private final ConsumerOptions options;
     private final String clientId;
@@ -32,12 +32,12 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
     private final Map<Integer, PartitionReading> byAssignment = new HashMap<>();
     private final TransientErrorRetries troubles;
     private final AddedPartitions added;
-    /// Partitions that the stream was asked for when it was open already.
+    /// The partitions that were added to the open stream and are not yet assigned.
     private final Set<PartitionRef> joining = new HashSet<>();
     private boolean broken;
 
-    /// @param broker whom to read from, asked anew for each stream
-    /// @param onArrival told of each event of a stream, on any thread; must not block
+    /// @param broker supplies the broker for each new stream
+    /// @param onArrival called for each stream event, on any thread; must not block
     ConsumeSession(ConsumerOptions options, Connections connections, Supplier<Address> broker, Runnable onArrival) {
         this.options = options;
         this.clientId = connections.config().clientId();
@@ -49,7 +49,7 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
                 new TransientErrorRetries(connections.config().requestTimeout().toNanos());
     }
 
-    /// Goes on from there, in place of where the options say: for the time before the first stream.
+    /// Starts from these positions instead of those in the options. Call it before the first stream opens.
     void adopt(Collection<PartitionReading> handedOver) {
         handedOver.forEach(reading -> readings.put(reading.partition(), reading));
     }
@@ -69,9 +69,9 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         return Optional.ofNullable(byAssignment.get(assignment));
     }
 
-    /// The next batch, end or problem of a partition; whoever gets it closes it. Empty if there was none in time.
+    /// Returns the next message about a partition, or empty on timeout. The caller must close it.
     ///
-    /// @throws WeirlogException if a broker refuses for good, or none was reached for the request timeout
+    /// @throws WeirlogException on a non-retriable error, or if no broker was reachable for the request timeout
     Optional<Framed<ConsumeResponse>> next(long timeoutNanos) throws InterruptedException {
         return life.next(timeoutNanos);
     }
@@ -99,7 +99,7 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
                 assigned(message.getAssigned());
                 yield false;
             }
-            // Groups are not used here, and a later broker may say what this client does not know.
+            // Group messages do not apply here, and a newer broker may send unknown message types.
             case INITIAL, DRAINING, REVOKING, COMMITTED, LAG, HEARTBEAT, THROTTLED, RESPONSE_NOT_SET -> false;
         };
     }
@@ -137,16 +137,16 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         readings.values().forEach(PartitionReading::interrupted);
     }
 
-    /// Asks the broker to try again with a partition that is in passing trouble, after a while.
+    /// Schedules a retry for a partition with a transient error.
     ///
-    /// @throws WeirlogException if it has been in trouble for the request timeout
+    /// @throws WeirlogException if the partition has been failing for the request timeout
     void tryAgain(PartitionReading reading, Problem problem) {
         if (!troubles.tryAgain(reading, problem)) {
             throw WeirlogException.of(problem);
         }
     }
 
-    /// Reads partitions that topics have got since, from their beginning: nobody has read them yet.
+    /// Starts reading a topic's newly added partitions from their beginning.
     private void join(AddedPartitions.Topic topic) {
         var read = readings.values().stream()
                 .filter(reading -> reading.partition().topic().equals(topic.name()))
@@ -170,14 +170,14 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         }
     }
 
-    /// Another broker has named the partitions that were to join: this one has not heard of them yet.
+    /// Allows a retry if this broker does not yet know the new partitions that another broker reported.
     @Override
     public boolean outlives(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PARTITION && !joining.isEmpty();
     }
 
-    /// Stops to read a topic that is gone, so that the next stream can read the others; the user is told once. Of
-    /// the last topic the user hears each time.
+    /// Drops a deleted topic, so that the next stream can read the others and the error is thrown only once. The last
+    /// remaining topic is kept, so its error is thrown each time.
     @Override
     public void refused(Problem problem) {
         var topic = problem.getMetadataOrDefault("topic", "");
@@ -202,13 +202,13 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         }
     }
 
-    /// Sends over the stream if there is one; another one begins with the readings as they are by then.
+    /// Sends the request if a stream is open. Otherwise drops it, because a new stream starts from the current state.
     @Override
     public void send(ConsumeRequest.Builder request) {
         life.send(request);
     }
 
-    /// Whether a stream has ended since this was asked before.
+    /// Returns whether a stream has ended since the last call.
     boolean takeBroken() {
         var was = broken;
         broken = false;

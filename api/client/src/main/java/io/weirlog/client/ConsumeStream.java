@@ -20,10 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/// One `Consume` stream to one broker: what arrives waits in a queue until the consumer's thread takes it. The
-/// credit bounds the bytes that wait. What bounds the number of messages is that gRPC is asked for more only as
-/// they are taken; in a group, where word of a revocation must not wait behind records, it is the credit again:
-/// each batch takes some.
+/// One `Consume` stream to one broker. Messages are queued until the consumer's thread takes them. The credit bounds
+/// the queued bytes, and gRPC flow control bounds the message count. In a group, a revocation must not wait behind
+/// records, so messages are requested eagerly and the credit also bounds the count.
 final class ConsumeStream {
     private static final int INBOUND_AHEAD = 256;
 
@@ -39,27 +38,27 @@ final class ConsumeStream {
     private volatile long heardNanos = System.nanoTime();
     private volatile boolean closed;
 
-    /// What came of the stream.
+    /// A message or the end of the stream.
     sealed interface Event {}
 
-    /// A message; whoever takes it closes it.
+    /// A message, which the receiver must close.
     record Arrived(Framed<ConsumeResponse> message) implements Event {}
 
     /// The stream is over; nothing follows.
     record Ended(Problem problem) implements Event {}
 
-    /// How the consumer gets what arrives.
+    /// Determines how messages reach the consumer.
     ///
-    /// @param onArrival told of each event, on any thread; must not block
-    /// @param atOnce on a network thread: deals with a message that need not wait for the consumer, and says so
-    /// @param atEnd on any thread: told, perhaps more than once, that the stream is over
-    /// @param controlFirst whether what is no record overtakes records
+    /// @param onArrival called for each event, on any thread; must not block
+    /// @param atOnce runs on a network thread, and returns true if it handled the message, which is then not queued
+    /// @param atEnd called on any thread when the stream ends, possibly more than once
+    /// @param controlFirst whether control messages overtake queued records
     record Inbox(Runnable onArrival, Predicate<ConsumeResponse> atOnce, Runnable atEnd, boolean controlFirst) {
         static Inbox inOrder(Runnable onArrival) {
             return new Inbox(onArrival, message -> false, () -> {}, false);
         }
 
-        /// Whether a message says something of the records before it, or is some itself.
+        /// Returns whether a message must stay in order with the records.
         private boolean keepsItsPlace(ConsumeResponse message) {
             return !controlFirst
                     || message.hasBatch()
@@ -69,7 +68,7 @@ final class ConsumeStream {
         }
     }
 
-    /// @param order the least goes first
+    /// @param order the priority; the lowest value is taken first
     private record Waiting(long order, Event event) {}
 
     ConsumeStream(Address address, ManagedChannel channel, Inbox inbox) {
@@ -91,7 +90,7 @@ final class ConsumeStream {
         return channel;
     }
 
-    /// Any thread. What is sent after the stream has ended goes nowhere.
+    /// Sends a request from any thread. Requests after the stream's end are dropped.
     synchronized void send(ConsumeRequest.Builder request) {
         if (!closed) {
             responses.requests().onNext(request.build());
@@ -110,7 +109,7 @@ final class ConsumeStream {
         return Optional.of(first.event());
     }
 
-    /// When anything was last heard of the broker.
+    /// Returns the time of the broker's last message.
     long heardNanos() {
         return heardNanos;
     }
@@ -126,8 +125,8 @@ final class ConsumeStream {
                 why, Status.CANCELLED.withDescription("closed by the client").asRuntimeException()));
     }
 
-    /// Says that nothing more is wanted, and takes nothing more. Unlike with [#close], the broker finishes with
-    /// what was sent before it ends the stream.
+    /// Half-closes the stream and discards incoming messages. Unlike with [#close], the broker processes all earlier
+    /// requests before it ends the stream.
     void finish() {
         synchronized (this) {
             closed = true;
@@ -145,7 +144,7 @@ final class ConsumeStream {
     }
 
     private void ended(Problem problem) {
-        // In a group nothing that is read now could be committed: others read it again.
+        // In a group, the end overtakes queued records: they could not be committed and will be read again.
         add(new Ended(problem), !inbox.controlFirst());
         inbox.atEnd().run();
         inbox.onArrival().run();
@@ -187,7 +186,7 @@ final class ConsumeStream {
         @Override
         public void onError(Throwable failure) {
             var problem = WeirlogException.explain("the connection to " + address + " broke", failure);
-            // A broker that stops cancels what does not end by itself: that is a loss like any other.
+            // A stopping broker cancels its remaining streams. Treat that as a lost connection.
             if (!closed
                     && problem.getReason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                     && problem.getCode() == Status.Code.CANCELLED.value()) {

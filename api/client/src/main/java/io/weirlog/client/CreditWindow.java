@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /// How much the broker may send ahead. Pure.
 ///
-/// The window is given once; what was taken from it is given back in parts of half a window, so that credits
-/// are few. The broker never waits for a smaller part: with nothing in flight it still has more than half.
+/// A new stream grants the whole window. Used credit is returned once it reaches half the window, which keeps credit
+/// messages rare. The broker cannot stall on a smaller remainder, because it then still has more than half.
 final class CreditWindow {
     private final long records;
     private final long bytes;
@@ -25,13 +25,13 @@ final class CreditWindow {
         return Credit.newBuilder().setRecords(records).setBytes(bytes).build();
     }
 
-    /// Says that a message which took so much from the credit is dealt with.
+    /// Records that a message which used this much credit has been consumed.
     void done(long takenRecords, long takenBytes) {
         returnedRecords += takenRecords;
         returnedBytes += takenBytes;
     }
 
-    /// What to give back now.
+    /// Returns the credit to send, or empty if less than half the window has been consumed.
     Optional<Credit> replenish() {
         if (2 * returnedRecords < records && 2 * returnedBytes < bytes) {
             return Optional.empty();

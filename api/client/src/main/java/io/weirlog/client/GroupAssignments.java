@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// What a member of a group has, and what its user has still to hear of that. Pure.
+/// Tracks a group member's partitions and the changes not yet reported to its rebalance listener. Pure.
 ///
 /// ```
 ///           assigned          told
@@ -31,31 +31,31 @@ import java.util.function.Predicate;
 ///
 /// leave: all of it, and what is assigned from then on, is to be let go
 /// ```
-/// What is lost before the user has heard of it, the user never hears of.
+/// A partition that is lost before its assignment was reported is never reported.
 final class GroupAssignments {
     private final Map<Integer, Owned> owned = new LinkedHashMap<>();
     private final Map<PartitionRef, Owned> byPartition = new HashMap<>();
     private final Set<PartitionRef> lost = new LinkedHashSet<>();
-    /// What the user had paused when the stream ended: the next one goes on as the same member.
+    /// The partitions that were paused when the stream ended. The next stream, for the same member, pauses them again.
     private final Set<PartitionRef> paused = new HashSet<>();
-    /// Nothing is kept of this stream: what is still assigned is to be let go by then.
+    /// The deadline for releasing all partitions; present while the member is leaving this stream.
     private OptionalLong leavingUntilNanos = OptionalLong.empty();
 
-    /// What the user is to hear.
+    /// A change to report to the rebalance listener.
     sealed interface Change {
         Set<PartitionRef> partitions();
     }
 
     record Gained(Set<PartitionRef> partitions) implements Change {}
 
-    /// @param untilNanos by then it has to be let go
+    /// @param untilNanos the deadline for releasing the partitions
     record ToLetGo(Set<PartitionRef> partitions, List<Integer> assignments, long untilNanos) implements Change {}
 
     record Lost(Set<PartitionRef> partitions) implements Change {}
 
     private record Done(long nextOffset, OptionalInt lastLeaderEpoch) {}
 
-    /// Where polls have come to in a partition.
+    /// The position that polls have reached in a partition.
     record Reached(PartitionReading reading, long nextOffset, OptionalInt lastLeaderEpoch) {}
 
     private static final class Owned {
@@ -64,10 +64,10 @@ final class GroupAssignments {
         private boolean told;
         private boolean revoking;
         private long letGoUntilNanos;
-        /// Where the user has come to for sure; empty until the group's place in the partition is known.
+        /// The position up to which records are processed; empty until the group's position in the partition is known.
         private Optional<Done> done = Optional.empty();
         private OptionalLong committing = OptionalLong.empty();
-        /// Where reading went on elsewhere than where the group was, until anything is committed after that.
+        /// The target of an automatic offset reset; cleared when another position is committed.
         private OptionalLong begun = OptionalLong.empty();
 
         private boolean begunTaken;
@@ -119,13 +119,13 @@ final class GroupAssignments {
         }
     }
 
-    /// All is to be let go, what comes later too.
+    /// Revokes all partitions, including any that are assigned later.
     void leave(long untilNanos) {
         leavingUntilNanos = OptionalLong.of(untilNanos);
         owned.values().forEach(one -> one.letGoUntil(untilNanos));
     }
 
-    /// Whether all is to be let go, and has been.
+    /// Returns whether the member is leaving and has released all partitions.
     boolean hasLeft() {
         return leavingUntilNanos.isPresent() && owned.isEmpty();
     }
@@ -161,7 +161,7 @@ final class GroupAssignments {
         return !lost.isEmpty() || owned.values().stream().anyMatch(one -> one.revoking || !one.told);
     }
 
-    /// The next change, which counts as told then; what is to be let go comes until [#letGo].
+    /// Returns the next change and marks it as reported. A revocation is returned repeatedly until [#letGo].
     Optional<Change> nextChange() {
         if (!lost.isEmpty()) {
             var change = new Lost(Set.copyOf(lost));
@@ -198,12 +198,12 @@ final class GroupAssignments {
         assignments.forEach(this::remove);
     }
 
-    /// Whether the user believes to own what it does not any more.
+    /// Returns whether partitions were lost and the listener has not been notified yet.
     boolean hasLost() {
         return !lost.isEmpty();
     }
 
-    /// The same of one partition, which may have come back since.
+    /// Returns whether this partition has an unreported loss, even if it has been reassigned since.
     boolean hasLost(PartitionRef partition) {
         return lost.contains(partition);
     }
@@ -225,12 +225,12 @@ final class GroupAssignments {
         return owned.values().stream().map(one -> one.reading).toList();
     }
 
-    /// The user has dealt with all that was returned so far.
+    /// Marks all records returned so far as processed.
     void confirm() {
         owned.values().forEach(Owned::confirm);
     }
 
-    /// The user has dealt with this much of a partition.
+    /// Marks a partition as processed up to this offset.
     void confirm(PartitionRef partition, long nextOffset, OptionalInt lastLeaderEpoch) {
         var one = byPartition.get(partition);
         if (one != null) {
@@ -239,7 +239,7 @@ final class GroupAssignments {
         }
     }
 
-    /// The group's place in a partition means nothing any more: it goes on from there.
+    /// Records an automatic offset reset, which replaces the group's invalid position.
     void begun(PartitionRef partition, long offset) {
         var one = byPartition.get(partition);
         if (one != null) {
@@ -248,7 +248,7 @@ final class GroupAssignments {
         }
     }
 
-    /// Such places as far as nobody has committed them; taken as committed from now on.
+    /// Returns the reset positions that still need a commit, and marks them as committed.
     List<CommitPosition> takeBegun() {
         var positions = new ArrayList<CommitPosition>();
         for (var one : owned.values()) {
@@ -263,14 +263,14 @@ final class GroupAssignments {
         return positions;
     }
 
-    /// A commit of such places has failed: they are to be committed again.
+    /// Marks the reset positions as uncommitted after a failed commit.
     void forgetBegun() {
         owned.values().forEach(one -> one.begunTaken = false);
     }
 
-    /// What the user has dealt with, wherever that was not committed yet; taken as committed from now on.
+    /// Returns the processed positions that still need a commit, and marks them as committed.
     ///
-    /// @param partitions of which
+    /// @param partitions selects the partitions to include
     List<CommitPosition> takeUncommitted(Predicate<PartitionRef> partitions) {
         var positions = new ArrayList<CommitPosition>();
         for (var one : owned.values()) {
@@ -292,8 +292,8 @@ final class GroupAssignments {
         return positions;
     }
 
-    /// Where polls have come to in these partitions, and wherever else the group is not there yet. Nothing of it counts
-    /// as dealt with by that.
+    /// Returns the current positions of these partitions and of all others with uncommitted progress. Does not mark
+    /// them as processed.
     List<Reached> reached(Set<PartitionRef> read) {
         return owned.values().stream()
                 .filter(one -> one.reading.isLocated()
@@ -303,7 +303,7 @@ final class GroupAssignments {
                 .toList();
     }
 
-    /// This was committed by other means than the stream.
+    /// Records positions that were committed outside the stream, in a transaction.
     void committed(List<Reached> all) {
         for (var reached : all) {
             var one = owned.get(reached.reading().assignment());
@@ -315,7 +315,7 @@ final class GroupAssignments {
         }
     }
 
-    /// A commit has failed, or another position was committed: all are to be committed again.
+    /// Marks all positions as uncommitted, after a failed commit or a commit of explicit offsets.
     void forgetCommits() {
         owned.values().forEach(one -> one.committing = OptionalLong.empty());
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Sends a stream's commits and hears their answers. Thread-safe: answers come on network threads.
+/// Sends a stream's commits and handles their responses. Thread-safe, because responses arrive on network threads.
 final class GroupCommits {
     private final Consumer<ConsumeRequest.Builder> stream;
     private final Duration timeout;
@@ -23,7 +23,7 @@ final class GroupCommits {
     private Optional<Problem> ended = Optional.of(notYet());
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
-    /// @param timeout how long a commit is tried again after trouble that may pass
+    /// @param timeout how long a commit is retried after transient errors
     GroupCommits(Consumer<ConsumeRequest.Builder> stream, Duration timeout) {
         this.stream = stream;
         this.timeout = timeout;
@@ -42,14 +42,14 @@ final class GroupCommits {
 
     /// A new stream begins.
     ///
-    /// @return what its answers and its end go to
+    /// @return the queue to pass back with this stream's responses and its end
     synchronized CommitQueue begin() {
         queue = new CommitQueue();
         ended = Optional.empty();
         return queue;
     }
 
-    /// Completes when everything asked for so far is answered, well or not.
+    /// Returns a future that completes when all commits requested so far have succeeded or failed.
     synchronized CompletableFuture<Void> settled() {
         return last.exceptionally(failure -> null);
     }
@@ -109,7 +109,7 @@ final class GroupCommits {
         }
     }
 
-    /// A stream is over: what is under way there is not answered any more.
+    /// Fails the pending commits of a stream that has ended.
     void end(CommitQueue asked, Problem problem) {
         List<CommitQueue.Request> open;
         synchronized (this) {

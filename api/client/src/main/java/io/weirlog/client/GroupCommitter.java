@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a group's consumer commits, and when: because its user asks, because it is time, or because partitions go.
-/// For one thread at a time.
+/// Commits a group consumer's offsets on request, periodically, and before partitions are revoked. Only one thread may
+/// use it at a time.
 final class GroupCommitter {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommitter.class);
 
@@ -32,11 +32,11 @@ final class GroupCommitter {
     private final Duration timeout;
     private long autoCommitNanos = System.nanoTime();
     private boolean abandoned;
-    /// Another thread than the one that polled lets the partitions go.
+    /// Whether a thread other than the polling one is closing the consumer.
     private boolean orphaned;
     /// A commit has failed since positions were last taken.
     private volatile boolean failed;
-    /// The same of a commit of where partitions were begun, for a reason that may pass.
+    /// Whether a commit of reset positions has failed with a transient error.
     private volatile boolean begunFailed;
 
     /// @param timeout how long a commit is waited for
@@ -47,12 +47,13 @@ final class GroupCommitter {
         this.timeout = timeout;
     }
 
-    /// Commits by itself nothing any more.
+    /// Disables automatic commits.
     void abandon() {
         abandoned = true;
     }
 
-    /// From now on the last poll's records count as unfinished: whoever closes cannot know how far its thread is.
+    /// Treats the last poll's records as unprocessed, because the closing thread cannot know the polling thread's
+    /// progress.
     void orphan() {
         orphaned = true;
     }
@@ -61,8 +62,8 @@ final class GroupCommitter {
         return options.autoCommitInterval().isPresent() && !abandoned;
     }
 
-    /// Begins to commit where partitions were begun anew, even if commits are the user's. A member that has read
-    /// nothing since has nothing to commit, and the next one would begin anew, beyond what was written meanwhile.
+    /// Starts committing reset positions, even with manual commits. Otherwise a member that reads nothing would commit
+    /// nothing, and the next owner would reset again and skip the records written in between.
     void commitBegun() {
         if (begunFailed) {
             begunFailed = false;
@@ -88,7 +89,7 @@ final class GroupCommitter {
         });
     }
 
-    /// Begins to commit what polls have returned, if it is time.
+    /// Starts an automatic commit if its interval has passed.
     void commitIfDue() {
         if (!isAutomatic() || assignments.hasLost()) {
             return;
@@ -101,7 +102,7 @@ final class GroupCommitter {
         }
     }
 
-    /// What polls have returned is dealt with, unless nobody can know that.
+    /// Marks the polled records as processed, unless another thread is closing the consumer.
     void confirm() {
         if (!orphaned) {
             assignments.confirm();
@@ -186,12 +187,12 @@ final class GroupCommitter {
                 Problems.problem(Status.Code.CANCELLED, ErrorReason.ERROR_REASON_UNSPECIFIED, "interrupted"));
     }
 
-    /// Waits until all commits that are under way are answered: one that came later could take the group back.
+    /// Waits for all pending commits, because a delayed one could move the group's offsets backwards.
     void settle() {
         await(session.commits().settled());
     }
 
-    /// Sees to it that what is to be committed of these partitions is, as far as that can be before they go.
+    /// Commits these partitions if commits are automatic, and waits for pending commits until the revocation deadline.
     void beforeLettingGo(Set<PartitionRef> partitions, long untilNanos) {
         try {
             if (isAutomatic()) {

@@ -5,7 +5,7 @@ import io.weirlog.v1.Problem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where a group's consumer goes on in a partition that cannot go on where the group was.
+/// Handles a group consumer's partition errors, and resets positions that are out of range or truncated.
 final class GroupResets {
     private static final Logger LOG = LoggerFactory.getLogger(GroupResets.class);
 
@@ -19,7 +19,7 @@ final class GroupResets {
         this.reader = reader;
     }
 
-    /// Tries again, or goes on elsewhere.
+    /// Schedules a retry or resets the position.
     ///
     /// @throws WeirlogException if neither helps: the user has to decide
     void onProblem(PartitionReading reading, Problem problem) {
@@ -40,14 +40,14 @@ final class GroupResets {
                 : failed;
     }
 
-    /// Whether a member may be there without anybody having read up to there.
+    /// Returns whether the offset is the configured start, rather than a position that a member reached by reading.
     private boolean isStart(long offset) {
         return options.start()
                 .map(start -> start instanceof StartAt.AtOffset at && at.offset() == offset)
                 .orElse(offset == GroupSession.NOWHERE);
     }
 
-    /// Whether the options say where to go on.
+    /// Resets a truncated or out-of-range position if the options have a start. Returns whether it did.
     private boolean begunElsewhere(PartitionReading reading, WeirlogException failed) {
         if (options.start().isEmpty()) {
             return false;
@@ -71,8 +71,8 @@ final class GroupResets {
         return false;
     }
 
-    /// The group has to know of it even if nothing is read before the member goes: the next member would look for
-    /// another start, beyond what was written meanwhile.
+    /// Seeks to the offset and marks it for a commit, even if nothing is read. Otherwise the next owner would reset
+    /// again and skip the records written in between.
     private void goOn(PartitionReading reading, long offset) {
         reader.seek(reading, offset);
         session.assignments().begun(reading.partition(), offset);

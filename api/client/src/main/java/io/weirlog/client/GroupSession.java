@@ -20,11 +20,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// A group member's stream. One that breaks is followed by another that goes on as the same member. Only [#interrupt]
-/// and [#stopWaiting] may come from another thread than the consumer's.
+/// A group member's session. It replaces a broken stream with one that resumes the same membership. Only [#interrupt]
+/// and [#stopWaiting] may be called from outside the consumer's thread.
 final class GroupSession implements ReconnectingStream.Owner, PartitionReader.Source {
     private static final int BATCH_BYTES_MAX = 1024 * 1024;
-    /// Where nothing is committed and the options name no other start: no log reaches there, so the broker says so.
+    /// The start offset if the options have none. It is beyond every log, so the broker reports an error for a
+    /// partition without a committed offset.
     static final long NOWHERE = Long.MAX_VALUE;
 
     private final GroupOptions options;
@@ -35,9 +36,9 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     private final GroupCommits commits;
     private final TransientErrorRetries troubles;
     private String memberId = "";
-    /// The newest in which partitions came.
+    /// The highest member epoch of any assignment on this stream.
     private int memberEpoch;
-    /// As whom the next stream goes on; empty: as a new member.
+    /// The member id with which the next stream rejoins; empty to join as a new member.
     private String formerMemberId = "";
     private volatile boolean closing;
 
@@ -62,7 +63,8 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 true);
     }
 
-    /// On a network thread: whoever waits for a commit need not poll, and what nobody takes does not pile up.
+    /// Handles a message on the network thread, so that commits complete without a poll and unused messages do not pile
+    /// up.
     private boolean dealtWithAtOnce(CommitQueue asked, ConsumeResponse message) {
         if (message.hasCommitted()) {
             commits.answered(asked, message.getCommitted());
@@ -83,7 +85,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         return memberId.isEmpty() ? Optional.empty() : Optional.of(memberId);
     }
 
-    /// As whom to commit by other means than the stream.
+    /// Returns a request that identifies this member, for commits outside the stream.
     CommitOffsetsRequest committer() {
         return CommitOffsetsRequest.newBuilder()
                 .setGroupId(options.groupId())
@@ -92,16 +94,16 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 .build();
     }
 
-    /// Gives up the membership, and all positions with it: the next stream joins anew, and begins where the group is.
+    /// Gives up the membership and all positions. The next stream joins as a new member at the committed offsets.
     void joinAnew() {
         formerMemberId = "";
         life.leave();
     }
 
-    /// The next message of a partition; whoever gets it closes it. Empty if there was none in time, or if the
-    /// assignments have changed.
+    /// Returns the next message about a partition, which the caller must close. Returns empty on timeout or after an
+    /// assignment change.
     ///
-    /// @throws WeirlogException if a broker refuses for good, or none was reached for the request timeout
+    /// @throws WeirlogException on a non-retriable error, or if no broker was reachable for the request timeout
     Optional<Framed<ConsumeResponse>> next(long timeoutNanos) throws InterruptedException {
         return life.next(timeoutNanos);
     }
@@ -181,12 +183,12 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         }
     }
 
-    /// As [#tryAgain], but false if the partition has been in trouble for the request timeout.
+    /// Works like [#tryAgain], but returns false if the partition has been failing for the request timeout.
     boolean waitsFor(PartitionReading reading, Problem problem) {
         return troubles.tryAgain(reading, problem);
     }
 
-    /// @throws WeirlogException if the partition has been in trouble for the request timeout
+    /// @throws WeirlogException if the partition has been failing for the request timeout
     void tryAgain(PartitionReading reading, Problem problem) {
         if (!troubles.tryAgain(reading, problem)) {
             throw WeirlogException.of(problem);
@@ -201,7 +203,8 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         assignments.ended();
     }
 
-    /// A stream that broke a moment ago may still act as this member at its broker, which hears of it by that.
+    /// Allows a retry after a stale epoch: the broker of a just-broken stream may still have been acting as this
+    /// member.
     @Override
     public boolean outlives(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH;
@@ -216,7 +219,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         return graceNanos == 0 || assignments.hasLeft();
     }
 
-    /// Has all partitions be let go; with the last of them the stream ends.
+    /// Revokes all partitions. The stream ends when the last one is released.
     void leaveWithin(Duration timeout) {
         assignments.leave(System.nanoTime() + timeout.toNanos());
     }
@@ -261,7 +264,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         }
     }
 
-    /// Any thread: ends a [#next] that is under way, and all later ones.
+    /// Makes the current and all later calls of [#next] return. Any thread may call it.
     void stopWaiting() {
         closing = true;
     }

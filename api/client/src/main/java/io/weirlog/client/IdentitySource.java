@@ -3,17 +3,17 @@ package io.weirlog.client;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
 
-/// Says who a producer is to the brokers. Belongs to the sender's thread.
+/// Supplies the producer id and epoch. Only the sender thread uses it.
 interface IdentitySource {
-    /// One that is newer than what a partition has; empty if there is none yet, or none to come.
+    /// Returns an identity newer than the partition's `known` one, or empty if none is available.
     Optional<ProducerIdentity> after(Optional<ProducerIdentity> known, long nowNanos);
 
-    /// Why there is none, if that is for good: what waits for one fails.
+    /// Returns the non-retriable error that prevents a new identity, if any. Batches that need one fail with it.
     Optional<Problem> refusal();
 
-    /// Says which cluster answers. One that was made anew at the same addresses counts its ids from the beginning:
-    /// who went on under a former one's would pass for another producer, whose records are there already.
+    /// Records the responding cluster's id. A cluster recreated at the same addresses reuses producer ids, so batches
+    /// with an old id could be mistaken for another producer's duplicates.
     ///
-    /// @return whether it is another one than before
+    /// @return whether the cluster has changed
     boolean meet(String clusterId);
 }

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// One `Produce` stream of a [PartitionImport]. What the broker says waits until it is taken: one answer for each
-/// batch, so there is never much of it.
+/// One `Produce` stream of a [PartitionImport]. Responses are queued until taken. There is one for each batch in
+/// flight, which bounds the queue.
 final class ImportStream {
     private final Address address;
     private final ManagedChannel channel;
@@ -73,7 +73,7 @@ final class ImportStream {
         return channel;
     }
 
-    /// When the broker last said anything.
+    /// Returns the time of the broker's last message.
     long heardNanos() {
         return heardNanos;
     }

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A producer's interceptors, in their order. One that fails is passed over.
+/// Calls a producer's interceptors in order. Their failures are logged and ignored.
 final class Interceptors {
     private static final Logger LOG = LoggerFactory.getLogger(Interceptors.class);
 
@@ -33,8 +33,7 @@ final class Interceptors {
         return sent;
     }
 
-    /// The callback for a record as it is sent, which is told after all interceptors. Without interceptors nothing is
-    /// made for the record.
+    /// Wraps a record's callback so that the interceptors run first. Allocates nothing if there are no interceptors.
     SendCallback before(SendCallback callback, ProducerRecord record) {
         return all.isEmpty() ? callback : new Told(record, callback);
     }

@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// The brokers that may be asked for what any broker answers: those that the user has named, and those that the
-/// cluster has named last. One of them is asked until it fails. Thread-safe.
+/// Chooses the broker for requests that any broker can serve, from the bootstrap addresses and the cluster's latest
+/// broker list. It keeps one broker until that fails. Thread-safe.
 final class KnownBrokers {
-    /// Enough for another one whenever some fail.
+    /// The limit on discovered brokers, which is ample for failover.
     private static final int BROKERS_MAX = 100;
-    /// How often to ask the cluster anew, at most.
+    /// The minimum interval between refreshes of the broker list.
     private static final long AGE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final List<Address> bootstrap;
@@ -34,14 +34,14 @@ final class KnownBrokers {
         return all.size();
     }
 
-    /// This one has failed: goes on with the next.
+    /// Switches to the next broker if the failed one is the current one.
     synchronized void next(Address failed) {
         if (failed.equals(current)) {
             current = all.get((all.indexOf(failed) + 1) % all.size());
         }
     }
 
-    /// Whether it is time to ask who there is; true once for each time.
+    /// Returns whether the broker list needs a refresh. It returns true at most once in each interval.
     synchronized boolean takeDue(long nowNanos) {
         var due = !asked || nowNanos - askedNanos >= AGE_NANOS;
         if (due) {
@@ -51,7 +51,7 @@ final class KnownBrokers {
         return due;
     }
 
-    /// These are all brokers by now; others that the cluster has named before are gone.
+    /// Replaces the discovered brokers, and keeps the bootstrap addresses.
     synchronized void learn(Collection<Address> brokers) {
         var known = new LinkedHashSet<>(bootstrap);
         brokers.stream().limit(BROKERS_MAX).forEach(known::add);

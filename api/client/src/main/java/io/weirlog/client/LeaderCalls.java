@@ -13,27 +13,27 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Requests that only the partitions' leaders answer, and that may be repeated. Any broker is asked first: it answers
-/// for what it leads, and names the leaders of the others, who are asked next.
+/// Sends idempotent requests that only partition leaders can serve. The first request goes to any broker, which answers
+/// for the partitions it leads and redirects the rest to their leaders.
 final class LeaderCalls {
     private final UnaryCalls calls;
     private final Exchange exchange;
     private final long deadlineNanos;
     /// Whom to ask next; empty for any broker.
     private final Map<PartitionRef, Optional<Address>> pending = new LinkedHashMap<>();
-    /// What last kept those that are pending from being done.
+    /// The last error of each pending partition.
     private final Map<PartitionRef, Problem> troubles = new HashMap<>();
     /// How often a leader gave no answer.
     private int silent;
 
-    /// What is asked, and what becomes of the answers.
+    /// Builds the requests and handles their results.
     interface Exchange {
-        /// Asks this broker, or any, about these partitions. Those that are done are dealt with here.
+        /// Sends the request for these partitions to this broker, or to any, and handles the successful results.
         ///
         /// @return the problems of the others
         Map<PartitionRef, Problem> ask(Optional<Address> broker, List<PartitionRef> partitions, Duration remaining);
 
-        /// Asking again would not help.
+        /// Called when a partition has failed and will not be retried.
         void refused(PartitionRef partition, Problem problem);
     }
 
@@ -59,7 +59,7 @@ final class LeaderCalls {
         }
     }
 
-    /// Asks each broker once for what it may lead; returns what kept one of them from answering.
+    /// Sends one request to each presumed leader. Returns one of the errors if partitions remain pending.
     private Optional<Problem> askAll() {
         var trouble = Optional.<Problem>empty();
         for (var broker : pending.values().stream().distinct().toList()) {
@@ -90,7 +90,7 @@ final class LeaderCalls {
         return Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
     }
 
-    /// For a leader, which may hang: others know whether there is another one by now.
+    /// Returns the timeout for a request to a leader. It is short, because a hanging leader may have been replaced.
     private Duration patience() {
         return Collections.min(List.of(remaining(), UnaryCalls.attempt(silent)));
     }
@@ -111,7 +111,7 @@ final class LeaderCalls {
         return trouble;
     }
 
-    /// Whether asking may help without anybody doing something about it.
+    /// Returns whether the error is transient.
     private static boolean mayPass(Problem problem) {
         return !UnaryCalls.isAnswer(problem)
                 && RetryPolicy.DEFAULT.repeatable(problem, 1, Long.MAX_VALUE, 0) instanceof RetryPolicy.Retry;

@@ -8,34 +8,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// What came of the brokers that were named as leaders of partitions: one that cannot be reached from here is named
-/// again and again, and its partitions are never read. Pure.
+/// Detects partitions that are repeatedly redirected to a leader that this client cannot reach, and so are never read.
+/// Pure.
 final class LeaderTrials {
     private final Duration patience;
     private final Map<PartitionRef, Trial> trials = new HashMap<>();
 
-    /// @param failingNanos since when the partition has come back from one after the other unserved;
-    ///     empty: it has not
+    /// @param failingNanos the start of the current run of failed redirects; empty if there is none
     private record Trial(Address leader, OptionalLong failingNanos) {}
 
-    /// @param patience after so long without being served it is the user's
+    /// @param patience how long redirects may fail before the application gets an error
     LeaderTrials(Duration patience) {
         this.patience = patience;
     }
 
-    /// The partition goes to a broker.
+    /// Records that the partition was redirected to a broker.
     ///
-    /// @param served whether it was served where it was
+    /// @param served whether the previous broker served it
     void begun(PartitionRef partition, Address leader, boolean served) {
         var before = trials.get(partition);
         trials.put(
                 partition, new Trial(leader, before == null || served ? OptionalLong.empty() : before.failingNanos()));
     }
 
-    /// The partition comes back.
+    /// Records that the partition has returned to the home stream.
     ///
     /// @param served whether it was served there
-    /// @return what the user has to know, if that has gone on for too long; then it is counted anew
+    /// @return the error to throw if redirects have failed for too long, which also restarts the timer
     Optional<WeirlogException> ended(PartitionRef partition, boolean served, long nowNanos) {
         var trial = trials.remove(partition);
         if (trial == null || served) {

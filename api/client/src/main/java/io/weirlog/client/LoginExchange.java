@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginResponse> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// The two clocks may differ: a login counts for so long at least, or each call would log in by itself. A broker
-    /// that takes it no more says so.
+    /// The minimum time before a login is renewed, so that clock skew cannot cause a login for every call. The broker
+    /// reports a login that expires earlier.
     private static final Duration RENEWAL_MIN = Duration.ofMinutes(1);
 
     private final PasswordMechanism mechanism;

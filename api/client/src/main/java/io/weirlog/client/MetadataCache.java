@@ -24,20 +24,20 @@ import java.util.concurrent.TimeUnit;
 
 /// The topics in use: their partition counts and leaders. Thread-safe.
 ///
-/// What is cached may be old; whoever is told so by a broker refreshes it. An answer older than what this client has
-/// seen already (a broker may lag behind the metadata) does not count.
+/// Entries may be stale, and callers refresh them when a broker indicates that. A response older than metadata that
+/// this client has already seen is ignored, because its broker is lagging.
 final class MetadataCache {
-    /// One that takes longer is asked of another broker.
+    /// The refresh timeout, after which the next refresh uses another broker.
     private static final Duration REFRESH_MAX = Duration.ofSeconds(2);
 
     private final UnaryCalls calls;
     private final ConcurrentMap<String, TopicMetadata> topics = new ConcurrentHashMap<>();
     private final SeenMetadata seen = new SeenMetadata();
-    /// The cluster that counts so; empty until one has answered.
+    /// The cluster to which the seen metadata index belongs; empty before the first response.
     private volatile String clusterId = "";
-    /// Topics of which a broker has said that they are others by now.
+    /// The cached topics that may have been deleted or recreated.
     private final Set<String> doubted = ConcurrentHashMap.newKeySet();
-    /// Topics that are being asked for while nobody waits for the answer.
+    /// The topics with a background lookup in progress.
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
 
     MetadataCache(UnaryCalls calls) {
@@ -48,20 +48,20 @@ final class MetadataCache {
         return Optional.ofNullable(topics.get(topic));
     }
 
-    /// The topics that were asked for so far and are there.
+    /// Returns the names of the cached topics.
     Collection<String> inUse() {
         return List.copyOf(topics.keySet());
     }
 
-    /// Says that something was true at this metadata index.
+    /// Records a metadata index from a response, so that older metadata is ignored.
     void saw(long metadataIndex) {
         seen.saw(metadataIndex);
     }
 
-    /// The topic as cached, or as a broker tells it within `timeout`; without any time it is asked for all the
-    /// same.
+    /// Returns the cached topic, or fetches it within `timeout`. A zero timeout still starts a background lookup.
     ///
-    /// @throws WeirlogException `UNKNOWN_TOPIC` if there is none; or if no broker tells it in time
+    /// @throws WeirlogException `UNKNOWN_TOPIC` if the topic does not exist, or another reason if no broker responds in
+    ///     time
     TopicMetadata topic(String topic, Duration timeout) throws InterruptedException {
         var known = topics.get(topic);
         if (known != null && (doubted.isEmpty() || !doubted.contains(topic))) {
@@ -70,14 +70,14 @@ final class MetadataCache {
         return fresh(topic, timeout);
     }
 
-    /// Has a topic asked for without waiting: it is found in the cache another time.
+    /// Starts a background lookup that fills the cache.
     void ask(String topic) {
         if (asked.add(topic)) {
             refresh(List.of(topic), () -> asked.remove(topic));
         }
     }
 
-    /// Says that there is another topic of this name: whoever sends to it next has to ask.
+    /// Marks a topic as possibly deleted or recreated, so that its next use fetches it again.
     void doubt(String topic) {
         if (topics.containsKey(topic)) {
             doubted.add(topic);
@@ -93,7 +93,7 @@ final class MetadataCache {
                 Map.of("topic", topic)));
     }
 
-    /// The topic as a broker tells it now.
+    /// Fetches the topic from a broker, even if it is cached.
     ///
     /// @throws WeirlogException as [#topic]
     TopicMetadata fresh(String topic, Duration timeout) throws InterruptedException {
@@ -150,9 +150,9 @@ final class MetadataCache {
         });
     }
 
-    /// Takes what a broker said in passing of a partition's leader: with each answer, and rarely anything new.
+    /// Applies the leader hint of a produce response. Every response has one, but it rarely changes anything.
     ///
-    /// @param topicId of the topic that was spoken of: another one may have its name by now
+    /// @param topicId the id of the topic concerned, which may have been recreated since
     void leader(PartitionRef partition, ByteString topicId, Leader leader) {
         var known = cached(partition.topic()).flatMap(topic -> topic.leader(partition.partition()));
         if (known.isEmpty() || known.get().epoch().value() < leader.getLeaderEpoch()) {
@@ -160,9 +160,9 @@ final class MetadataCache {
         }
     }
 
-    /// Takes what a broker said of a partition's leader.
+    /// Updates a partition's cached leader if this one has a later epoch.
     ///
-    /// @param topicId as above: the epochs of two topics have nothing to do with each other
+    /// @param topicId must match the cached topic, because epochs of different topics are not comparable
     void leader(PartitionRef partition, ByteString topicId, LeaderDescription leader) {
         topics.computeIfPresent(
                 partition.topic(),
@@ -170,12 +170,12 @@ final class MetadataCache {
                         topic.idBytes().equals(topicId) ? topic.withLeader(partition.partition(), leader) : topic);
     }
 
-    /// Takes what a broker says of the topics that it was asked for; those that it does not know are gone. False if
-    /// the answer is older than what was seen before: then it does not count.
+    /// Caches the returned topics, and evicts requested ones that are missing. Returns false, and ignores the response,
+    /// if it is older than metadata seen before.
     private boolean take(DescribeClusterResponse answer, Collection<String> names) {
         if (!answer.getClusterId().equals(clusterId)) {
             if (!clusterId.isEmpty()) {
-                // One that was made anew at the same addresses counts from the beginning.
+                // A cluster recreated at the same addresses restarts its metadata index.
                 seen.begin(answer.getMetadataIndex());
             }
             clusterId = answer.getClusterId();
@@ -197,7 +197,7 @@ final class MetadataCache {
         return DescribeClusterRequest.newBuilder().addTopics(topic).build();
     }
 
-    /// What the client itself says of a topic that no broker told of.
+    /// Creates the client-side error for a topic that is missing from the metadata.
     static WeirlogException unknown(String topic) {
         return WeirlogException.of(Problems.problem(
                 Status.Code.NOT_FOUND,
@@ -206,7 +206,7 @@ final class MetadataCache {
                 Map.of("topic", topic)));
     }
 
-    /// What the client itself says of a partition that has gone with its topic.
+    /// Creates the client-side error for a partition whose topic was deleted.
     static WeirlogException unknown(PartitionRef partition) {
         return WeirlogException.of(Problems.problem(
                 Status.Code.NOT_FOUND,

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// When the sender asks for fresh metadata: when something hints that it is old, but one request at a time and not too
-/// often. Belongs to the sender's thread.
+/// Refreshes the sender's metadata periodically and when it seems stale. Requests are rate-limited, with one in flight
+/// at a time. Only the sender thread uses it.
 final class MetadataRefresh {
     private static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
     private static final int TOPICS_MAX = 1_000;
@@ -28,7 +28,7 @@ final class MetadataRefresh {
         this.mailbox = mailbox;
     }
 
-    /// Says that what is known of a topic seems to be old.
+    /// Requests a refresh of a topic whose metadata seems stale.
     void want(String topic) {
         if (wanted.size() < TOPICS_MAX) {
             wanted.add(topic);

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// The nodes of an answer that tells brokers and controllers apart.
+/// Merges a response's separate broker and controller lists into one list of nodes.
 final class Nodes {
     private Nodes() {}
 
-    /// @param versionAt asks a broker itself
+    /// @param versionAt fetches the version directly from a broker
     static List<NodeDescription> of(DescribeClusterResponse response, Function<Address, Optional<String>> versionAt) {
-        // A node of version 0.1.0 says only what it runs itself.
+        // A node of version 0.1.0 reports only its own version.
         boolean tellsOfOthers = response.getBrokersList().stream()
                         .anyMatch(broker -> !broker.getVersion().isEmpty())
                 || response.getControllersList().stream()

@@ -30,7 +30,7 @@ final class OffsetLookup implements LeaderCalls.Exchange {
 
     /// The offsets in the order of the partitions.
     ///
-    /// @throws WeirlogException what is wrong with the first partition that cannot tell, or with its leader
+    /// @throws WeirlogException the error of the first partition whose lookup fails
     List<PartitionOffset> find(Collection<PartitionRef> partitions) {
         new LeaderCalls(calls, timeout, this).run(partitions);
         return partitions.stream()

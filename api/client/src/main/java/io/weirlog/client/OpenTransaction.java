@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction of a block that runs. Only [#onAcknowledged] and [#onFailed] come from another thread.
+/// The transaction of a running block. Only [#onAcknowledged] and [#onFailed] are called from another thread.
 final class OpenTransaction implements Transaction, SendCallback {
-    /// What a broker takes in one request.
+    /// The broker's limit for one request.
     private static final int OFFSETS_MAX = 10_000;
 
     private final TransactionSession session;
@@ -22,9 +22,9 @@ final class OpenTransaction implements Transaction, SendCallback {
     private boolean used;
     private boolean over;
     private boolean settled;
-    /// What the user was told of its end.
+    /// The failure already thrown to the application, which later calls throw again.
     private @Nullable WeirlogException told;
-    /// Of the first record that was not written.
+    /// The error of the first failed record.
     private volatile @Nullable WeirlogException failure;
     private volatile boolean uncertain;
 
@@ -52,7 +52,7 @@ final class OpenTransaction implements Transaction, SendCallback {
         commit(CommitOffsetsRequest.newBuilder().setGroupId(groupId).build(), commits);
     }
 
-    /// @param committer who commits, without offsets
+    /// @param committer a request without offsets that identifies the group and the member
     void commit(CommitOffsetsRequest committer, List<OffsetCommit> commits) {
         checkUsable();
         for (var from = 0; from < commits.size(); from += OFFSETS_MAX) {
@@ -121,12 +121,12 @@ final class OpenTransaction implements Transaction, SendCallback {
         return uncertain;
     }
 
-    /// The block can do nothing more to it.
+    /// Rejects further use by the block.
     void end() {
         over = true;
     }
 
-    /// It is committed, or aborted.
+    /// Marks the transaction as finished, so that it is not aborted afterwards.
     void settle() {
         over = true;
         settled = true;

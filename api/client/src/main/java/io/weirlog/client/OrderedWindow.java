@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A window of batches that the leader cannot tell when they come twice: what may be in the log is not sent again.
+/// The send window of a non-idempotent producer. The leader cannot detect duplicates, so a batch that may be in the log
+/// is never resent.
 ///
 /// ```
 ///            sent                    refused
@@ -15,7 +16,7 @@ import java.util.Optional;
 ///                           done
 /// ```
 ///
-/// A refused batch goes again only when nothing after it is in flight, and new ones wait until none is refused.
+/// A refused batch is resent only when no later batch is in flight. New batches wait until all refused ones are resent.
 final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B>> {
 
     OrderedWindow(int sizeMax) {
@@ -38,7 +39,7 @@ final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B
         return Optional.empty();
     }
 
-    /// Earlier batches may not be sent again because of this: those that wait are done as well.
+    /// Also fails the earlier batches that await a retry, because resending them would reorder records.
     @Override
     public List<Ended<B>> appended(B batch) {
         var overtaken = new ArrayList<Ended<B>>();
@@ -121,7 +122,7 @@ final class OrderedWindow<B> extends AbstractSendWindow<B, OrderedWindow.Entry<B
 
     @Override
     public void renounce() {
-        // Nobody is told by the numbers of these.
+        // These batches carry no producer id.
     }
 
     static final class Entry<B> extends AbstractSendWindow.Entry<B> {

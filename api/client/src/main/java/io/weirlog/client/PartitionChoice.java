@@ -7,8 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 
-/// Which partition a record is for: the one that it names, else what the partitioner says. Holds both to the
-/// partitions that there are.
+/// Chooses a record's partition: the explicit one, or else the partitioner's. Checks that the partition exists.
 final class PartitionChoice {
     private final Partitioner partitioner;
 
@@ -16,7 +15,7 @@ final class PartitionChoice {
         this.partitioner = partitioner;
     }
 
-    /// Empty: any.
+    /// Returns the partition, or empty if any will do.
     ///
     /// @throws WeirlogException if there is no such partition, or the partitioner fails
     OptionalInt of(ProducerRecord record, TopicMetadata topic) {

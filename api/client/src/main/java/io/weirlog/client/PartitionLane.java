@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One partition's batches: those being filled and waiting, guarded by this object's lock, and those sent, which only
-/// the sender touches. The lock is where the threads that send records meet the sender; nothing slow happens under it.
+/// Holds one partition's batches. This object's lock guards the unsent ones, which application threads share with the
+/// sender; nothing slow runs under it. Only the sender accesses the sent ones.
 final class PartitionLane {
-    /// Records are small if a batch holds so many. Larger ones would leave up to half of a full-size array empty.
+    /// Records count as small if this many fit in a batch. Larger ones could leave half of a full-size array empty.
     private static final int SMALL_RECORDS_MIN = 8;
 
     private static final int INITIAL_BYTES_MIN = 1024;
@@ -30,18 +30,18 @@ final class PartitionLane {
     private final Deque<ProducerBatch> waiting = new ArrayDeque<>();
     private int lastBatchBytes = INITIAL_BYTES_MIN;
     private int lastBatchRecords;
-    /// What the topic seems to take, which may be less than the broker does.
+    /// The topic's batch size limit, estimated from rejections. It may be below the broker's request limit.
     private int batchBytesMax = Integer.MAX_VALUE;
     private boolean active;
     private boolean ended;
 
-    // The sender's alone.
+    // Only the sender thread accesses these fields.
     private long retryAtNanos = System.nanoTime();
     private @Nullable ProduceStream stream;
 
-    /// @param arrays for its batches
-    /// @param aheadBytesMax what a new batch may take before there are records for it
-    /// @param onBegan told of each new batch before the sender can see it
+    /// @param arrays supplies the arrays for batches
+    /// @param aheadBytesMax the most bytes that a new batch may preallocate
+    /// @param onBegan called with each new batch before the sender can see it
     PartitionLane(
             PartitionRef partition,
             ProducerOptions options,
@@ -63,10 +63,10 @@ final class PartitionLane {
         return partition;
     }
 
-    /// What came of offering a record.
+    /// The result of offering a record.
     ///
-    /// @param taken false: nothing happened, since a new batch would be needed, or the lane has ended
-    /// @param activated whether the sender does not know yet that there is something to do here
+    /// @param taken false if the record needs a new batch that is not allowed, or the lane has ended
+    /// @param activated whether the lane was idle, so that the sender must be notified
     /// @param shut a batch that is full now; the caller must encode it
     record Offer(boolean taken, boolean activated, @Nullable ProducerBatch shut) {
         /// Most records join a batch, and nothing else is to be done for them.
@@ -87,7 +87,7 @@ final class PartitionLane {
         FULL_SIZE
     }
 
-    /// @param topic that the record is meant for
+    /// @param topic the metadata of the record's topic
     synchronized Offer offer(
             TopicMetadata topic,
             ProducerRecord record,
@@ -140,19 +140,19 @@ final class PartitionLane {
         onBegan.accept(batch);
         waiting.addLast(batch);
         active = true;
-        // Last: if memory is too short for any of the above, nobody hears of the full batch, and nobody encodes it.
+        // Shut the full batch last. If an allocation above failed after shutting it, no caller would encode it.
         if (full != null) {
             full.shut();
         }
         return offer;
     }
 
-    /// Makes batches no larger than that.
+    /// Lowers the size limit for this partition's batches.
     synchronized void limitBatchBytes(int bytes) {
         batchBytesMax = Math.min(batchBytesMax, bytes);
     }
 
-    /// Puts batches that are encoded before all others.
+    /// Puts already encoded batches at the head of the queue.
     synchronized void putFirst(List<ProducerBatch> batches) {
         for (var i = batches.size() - 1; i >= 0; i--) {
             waiting.addFirst(batches.get(i));
@@ -165,14 +165,14 @@ final class PartitionLane {
         return batch;
     }
 
-    /// The next batch of the partition will likely be as large as this one: then nothing in it grows.
+    /// Sizes the next batch slightly above this one, so that its buffers probably need not grow.
     private void learnFrom(ProducerBatch batch) {
         lastBatchRecords = batch.recordCount() + batch.recordCount() / 16;
         lastBatchBytes = Math.max(INITIAL_BYTES_MIN, batch.estimatedBytes() + batch.estimatedBytes() / 16);
     }
 
-    /// The oldest waiting batch, if it is full or has lingered long enough, or `hurry`; the caller must encode it if
-    /// that is not done yet.
+    /// Removes the oldest batch if it is ready: shut and encoded, past its linger time, or open while `hurry` is set.
+    /// The caller must encode it if necessary.
     synchronized Optional<ProducerBatch> takeSendable(long nowNanos, boolean hurry) {
         var head = waiting.peekFirst();
         if (head == null || (head.isOpen() ? !hurry && lingersNanos(head, nowNanos) > 0 : !head.isEncoded())) {
@@ -184,7 +184,7 @@ final class PartitionLane {
         return Optional.of(waiting.removeFirst());
     }
 
-    /// How long until [#takeSendable] gives something; empty if that depends on others.
+    /// Returns the time until [#takeSendable] has a batch, or empty if another thread must first add or encode one.
     synchronized OptionalLong sendableInNanos(long nowNanos, boolean hurry) {
         var head = waiting.peekFirst();
         if (head == null || !(head.isOpen() || head.isEncoded())) {
@@ -197,7 +197,7 @@ final class PartitionLane {
         return batch.createdNanos() + options.linger().toNanos() - nowNanos;
     }
 
-    /// Takes out what has waited past the delivery timeout.
+    /// Removes the unsent batches that are past the delivery timeout.
     synchronized List<ProducerBatch> takeExpired(long nowNanos) {
         var expired = new ArrayList<ProducerBatch>();
         for (var head = waiting.peekFirst();
@@ -211,7 +211,7 @@ final class PartitionLane {
         return expired;
     }
 
-    /// Takes out everything that waits.
+    /// Removes all unsent batches.
     synchronized List<ProducerBatch> takeAll() {
         waiting.forEach(ProducerBatch::shut);
         var all = List.copyOf(waiting);
@@ -219,13 +219,13 @@ final class PartitionLane {
         return all;
     }
 
-    /// Takes out everything and takes nothing any more.
+    /// Removes all unsent batches and rejects further records.
     synchronized List<ProducerBatch> end() {
         ended = true;
         return takeAll();
     }
 
-    /// True if there is nothing to do for the sender until [#offer] says `activated` again.
+    /// Marks the lane idle if it is empty, and returns whether it is idle. The next [#offer] then reports `activated`.
     synchronized boolean deactivate() {
         if (waiting.isEmpty() && window.isEmpty()) {
             active = false;
@@ -237,7 +237,7 @@ final class PartitionLane {
         return window;
     }
 
-    /// Where the batches in the window went; new ones must follow them there as long as any is on its way.
+    /// Returns the stream of the last send. While any batch is in flight, new ones must use the same stream.
     Optional<ProduceStream> stream() {
         return Optional.ofNullable(stream);
     }

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Hands out what a stream brings, and changes from where and whether partitions are read: the part of a consumer
-/// that is the same whoever chose its partitions. For one thread at a time.
+/// Decodes a stream's records and implements seek, pause and resume, for both group and standalone consumers. Only one
+/// thread may use it at a time.
 final class PartitionReader {
     private final Source source;
     private final Admin admin;
@@ -38,7 +38,7 @@ final class PartitionReader {
 
         void send(ConsumeRequest.Builder request);
 
-        /// Says that a batch message is dealt with.
+        /// Returns the credit of a consumed batch message.
         void done(int records, int bytes);
     }
 
@@ -76,7 +76,7 @@ final class PartitionReader {
             reading.readAgain();
             tellPosition(reading);
         } catch (RuntimeException | Error e) {
-            // The records added before must not be lost with it: they count as read.
+            // Wrap the error so that the poll still returns the records added so far: the position is past them.
             throw unreadable(current.reading(), e);
         }
     }
@@ -110,14 +110,14 @@ final class PartitionReader {
         }
     }
 
-    /// The same, if it is of this partition.
+    /// Discards the rest of the current batch if it belongs to this partition.
     void drop(PartitionReading reading) {
         if (cursor != null && cursor.reading().equals(reading)) {
             drop();
         }
     }
 
-    /// Begins with a batch, if it continues what was read so far. There must be no current one.
+    /// Makes a batch current if it continues from the position, and otherwise discards it. No batch may be current.
     void take(Framed<ConsumeResponse> framed) {
         var batch = framed.message().getBatch();
         var reading = source.reading(batch.getAssignment());
@@ -130,7 +130,7 @@ final class PartitionReader {
         framed.close();
     }
 
-    /// Takes word of a partition's end.
+    /// Handles an end-of-partition message.
     void endTold(ConsumeResponse message) {
         var end = message.getEndOfPartition();
         source.reading(end.getAssignment()).ifPresent(reading -> reading.endTold(end.getNextOffset()));
@@ -166,7 +166,7 @@ final class PartitionReader {
                 .ifPresent(seek -> source.send(ConsumeRequest.newBuilder().setSeek(seek)));
     }
 
-    /// Asked apart from the stream, so that the position is known before anything arrives from there.
+    /// Resolves a position with a separate request, so that the offset is known before any record arrives.
     long find(PartitionRef partition, StartAt position) {
         if (position instanceof StartAt.AtOffset at) {
             return at.offset();
@@ -204,10 +204,10 @@ final class PartitionReader {
         }
     }
 
-    /// Goes on with a partition that another consumer had, if it is wanted now.
+    /// Takes a partition back from another stream, and resumes it unless it is paused.
     ///
-    /// @param reached where the other consumer had come to, if it knew
-    /// @return whether it is wanted
+    /// @param reached the other stream's position, if known
+    /// @return whether the partition was resumed
     boolean takeBack(PartitionReading reading, Optional<PartitionReading> reached, boolean paused) {
         reached.ifPresent(other -> {
             seek(reading, other.position());
@@ -226,7 +226,7 @@ final class PartitionReader {
                         partition + " is not assigned to this consumer: poll until assignment() has it"));
     }
 
-    /// Whether everything that was there has been handed out, and there is something that is read.
+    /// Returns whether partitions are assigned and all unpaused ones have been read to their end.
     boolean isCaughtUp() {
         return cursor == null
                 && !source.readings().isEmpty()
@@ -239,8 +239,8 @@ final class PartitionReader {
         return source.reading(partition).filter(PartitionReading::isAtEnd).isPresent();
     }
 
-    /// Whether a broker that says so has not heard yet how far the log goes, as a new leader: it will. Someone else
-    /// may have reached the position, such as the member that committed it.
+    /// Returns whether an out-of-range error comes from a broker whose high watermark still lags, such as a new leader.
+    /// Another member may have reached the position and committed it.
     static boolean isBehind(PartitionReading reading, WeirlogException failure, boolean reached) {
         return reached
                 && failure instanceof OffsetOutOfRangeException outOfRange
@@ -248,7 +248,7 @@ final class PartitionReader {
                 && outOfRange.offset() > outOfRange.highWatermark();
     }
 
-    /// Whether a problem is of an offset that a seek has left behind since.
+    /// Returns whether an out-of-range error concerns a position that a seek has since replaced.
     static boolean isLeftBehind(PartitionReading reading, WeirlogException failure) {
         return failure instanceof OffsetOutOfRangeException outOfRange
                 && reading.hasSought()

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// Where a consumer is in one partition. Pure; it outlives streams.
+/// A consumer's position and state in one partition. Pure; it outlives streams.
 ///
 /// | What happens | `position` | `atEnd` |
 /// |---|---|---|
@@ -17,37 +17,37 @@ import java.util.OptionalLong;
 /// | a seek | its target; batches sent before it no longer count | no |
 /// | another stream | – | no |
 ///
-/// A stream is asked for the partition at its position, and names it by a number some time later. A position that
-/// changes in between is told once the number is known: the number of an earlier stream may stand for another
-/// partition.
+/// A new stream requests the partition at its position, and the broker later replies with an assignment number. A seek
+/// in between is sent only once that number is known, because an earlier stream's number may mean another partition.
 final class PartitionReading {
     private final PartitionRef partition;
     private final ByteString topicId;
     private int assignment;
-    /// Whether `assignment` is the present stream's.
+    /// Whether `assignment` belongs to the current stream.
     private boolean named;
     private long position;
-    /// What batches have to carry to count.
+    /// The seek id that a batch must carry to be accepted.
     private long seekId;
 
     private long lastSeekId;
-    /// Whether a log had everything up to the position: a broker that denies that is behind.
+    /// Whether the position was reached by reading. If so, a broker that reports it as beyond the end is lagging.
     private boolean reached;
-    /// Whether the position is not the one that the present stream was asked for.
+    /// Whether the position has changed and the current stream still needs a seek.
     private boolean moved;
     private OptionalInt lastLeaderEpoch = OptionalInt.empty();
-    /// Whether anything has shown that the broker found out where to begin.
+    /// Whether the start position is known to be resolved.
     private boolean confirmed;
     private boolean startUnknown;
     /// Where to begin, if not where the options say.
     private Optional<StartAt> ownStart = Optional.empty();
     private boolean paused;
     private boolean atEnd;
-    /// Whether everything sent so far, and now wanted, was taken: then the end may be believed.
+    /// Whether no batch may have been discarded since the last accepted one, so that an end-of-partition offset is
+    /// reliable.
     private boolean inStep = true;
     private boolean unreadable;
     private OptionalLong damagedAt = OptionalLong.empty();
-    /// Whether anything came of it since it came to this consumer.
+    /// Whether a batch or an end-of-partition message has arrived since this consumer took the partition.
     private boolean served;
     private int troubles;
     private long troubledSinceNanos;
@@ -60,7 +60,7 @@ final class PartitionReading {
         this.position = position;
     }
 
-    /// The same place, for another consumer to go on from.
+    /// Returns a copy of the position from which another consumer can continue.
     PartitionReading handedOver() {
         var copy = new PartitionReading(partition, topicId, assignment, position);
         copy.named = false;
@@ -72,12 +72,12 @@ final class PartitionReading {
         return copy;
     }
 
-    /// Whether the broker could not look up where to begin: it says 0 then.
+    /// Returns whether the start may be unresolved. A broker reports offset 0 if its lookup fails.
     private boolean isStartHidden() {
         return !confirmed && position == 0;
     }
 
-    /// Begins there, wherever the options say: for as long as the broker cannot find out where that is.
+    /// Overrides the start from the options, for as long as the broker has not resolved it.
     void startAt(StartAt start) {
         ownStart = Optional.of(start);
     }
@@ -86,12 +86,12 @@ final class PartitionReading {
         return ownStart;
     }
 
-    /// The broker has found out where to begin.
+    /// Records that the broker has resolved the start position.
     void located() {
         confirm();
     }
 
-    /// Goes on from where another consumer has come to.
+    /// Copies the leader epoch and the reached flag from the consumer that last read the partition.
     void broughtBack(PartitionReading from) {
         lastLeaderEpoch = from.lastLeaderEpoch;
         reached = from.reached;
@@ -101,7 +101,7 @@ final class PartitionReading {
         return served;
     }
 
-    /// Another consumer had it meanwhile.
+    /// Records that the partition has returned from another consumer.
     void cameBack() {
         served = false;
     }
@@ -134,20 +134,20 @@ final class PartitionReading {
         return atEnd;
     }
 
-    /// The stream is over: nobody tells of new records until there is another one.
+    /// Records that the stream has ended, so the partition is no longer known to be caught up.
     void interrupted() {
         atEnd = false;
     }
 
-    /// Another stream is asked for the partition from the position on; it has not named it yet.
+    /// Records that a new stream has requested the partition at its position and has no assignment number yet.
     void requested() {
         named = false;
         moved = false;
     }
 
-    /// Goes on over another stream, whose broker has called the partition so.
+    /// Continues on a new stream under this assignment number.
     ///
-    /// @param startOffset where it reads from, 0 if it could not look that up
+    /// @param startOffset the broker's start offset; 0 if its lookup failed
     void reassigned(int assignment, long startOffset) {
         this.assignment = assignment;
         named = true;
@@ -160,13 +160,13 @@ final class PartitionReading {
         }
     }
 
-    /// Whether the present stream has named the partition, so that it can be told something of it.
+    /// Returns whether the partition has an assignment number on the current stream, which requests need.
     boolean isNamed() {
         return named;
     }
 
-    /// What the stream has to be told of the position, if that is due and it has named the partition. Only batches
-    /// that answer it count from then on.
+    /// Returns the pending seek, if there is one and the assignment number is known. From then on, only batches with
+    /// its id are accepted.
     Optional<Seek> takeSeek() {
         if (!named || !moved) {
             return Optional.empty();
@@ -199,8 +199,8 @@ final class PartitionReading {
         lastLeaderEpoch = leaderEpoch;
     }
 
-    /// Everything of a batch was read, or is no record of anybody. A later epoch may begin with such a batch: told an
-    /// older one, brokers would take the position for one that was cut off.
+    /// Advances past a batch that was fully read or skipped, and keeps its leader epoch. A skipped batch may start a
+    /// new epoch, and with the older epoch brokers would report the position as truncated.
     void passed(long nextOffset, OptionalInt leaderEpoch) {
         if (nextOffset > position) {
             returned(nextOffset - 1, leaderEpoch);
@@ -212,8 +212,8 @@ final class PartitionReading {
         reached = true;
     }
 
-    /// The broker says that everything below `nextOffset` was sent: what was not, is no record of anybody. It does not
-    /// count if something sent before was thrown away, or may have been, as after a seek.
+    /// Handles the broker's report that all visible records below `nextOffset` were sent. The position does not advance
+    /// if a batch may have been discarded, as after a seek.
     void endTold(long nextOffset) {
         if (!unreadable && !moved && (nextOffset == position || (nextOffset > position && (inStep || startUnknown)))) {
             served = true;
@@ -225,7 +225,7 @@ final class PartitionReading {
         }
     }
 
-    /// Reads on from there: see [#takeSeek].
+    /// Moves the position to the target. [#takeSeek] then returns the request to send.
     void sought(long target) {
         confirm();
         position = target;
@@ -272,8 +272,8 @@ final class PartitionReading {
         }
     }
 
-    /// What was sent before and while it was paused was thrown away: see [#takeSeek]. A stream that has not named
-    /// the partition yet has sent nothing, and one that does not know where to begin neither.
+    /// Resumes with a seek ([#takeSeek]), because batches were discarded during the pause. No seek is needed while the
+    /// assignment number or the start is unknown, because the broker has then sent nothing.
     void resume() {
         paused = false;
         inStep = false;
@@ -281,7 +281,7 @@ final class PartitionReading {
         moved |= named && !startUnknown;
     }
 
-    /// Bytes at this position are damaged: nothing is taken until a seek.
+    /// Marks the batch at this position as corrupt. No batch is accepted until a seek.
     ///
     /// @return whether the damage is met for the first time
     boolean unreadable() {
@@ -292,8 +292,8 @@ final class PartitionReading {
         return isNew;
     }
 
-    /// Counts the passing troubles since the last batch. In trouble before anything else, the broker may not even know
-    /// where to begin, and [#position] means nothing.
+    /// Counts a transient error, and returns the count since the last batch. If the error precedes all data, the start
+    /// may be unresolved and [#position] meaningless.
     int troubled(long nowNanos) {
         startUnknown = isStartHidden();
         if (troubles == 0) {
@@ -302,12 +302,12 @@ final class PartitionReading {
         return ++troubles;
     }
 
-    /// Whether only the options say where to begin.
+    /// Returns whether the configured start has not been resolved to an offset.
     boolean isStartUnknown() {
         return startUnknown;
     }
 
-    /// Whether it is known where reading is.
+    /// Returns whether the position is known to be resolved.
     boolean isLocated() {
         return confirmed;
     }
@@ -317,12 +317,12 @@ final class PartitionReading {
         startUnknown = false;
     }
 
-    /// For how long it has been in trouble, as of the last one.
+    /// Returns the time since the first of the consecutive transient errors, or 0 if there are none.
     long troubledNanos(long nowNanos) {
         return troubles == 0 ? 0 : nowNanos - troubledSinceNanos;
     }
 
-    /// Begins to count anew.
+    /// Resets the count of transient errors.
     void complained() {
         troubles = 0;
     }

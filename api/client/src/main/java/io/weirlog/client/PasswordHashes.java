@@ -9,17 +9,17 @@ import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.List;
 
-/// Makes of a password what brokers check it by (SCRAM, RFC 5802 section 3), so that the password stays here.
+/// Derives SCRAM verifiers from a password (RFC 5802 section 3), so that the password never leaves the client.
 final class PasswordHashes {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SALT_BYTES = 32;
 
-    /// Four times what RFC 7677 asks for: some ten milliseconds for whoever logs in, and for each guess.
+    /// Four times the minimum of RFC 7677. Each login, and each guess, costs tens of milliseconds.
     private static final int ITERATIONS = 16_384;
 
     private PasswordHashes() {}
 
-    /// For all mechanisms, each with a salt of its own.
+    /// Returns a verifier for each mechanism, each with its own salt.
     ///
     /// @throws IllegalArgumentException for a password that not every client could log in with
     static List<PasswordVerifier> of(char[] password) {
@@ -36,8 +36,8 @@ final class PasswordHashes {
                 verifier(PasswordMechanism.PASSWORD_MECHANISM_SCRAM_SHA_512, password, salt(), ITERATIONS));
     }
 
-    /// SCRAM asks for SASLprep, which Kafka's clients and this one leave out. Whatever stays the same under it is right
-    /// for all of them.
+    /// Returns whether SASLprep would change or reject the password. SCRAM requires it, but Kafka's clients and this
+    /// one skip it, so only passwords that it leaves unchanged work with every client.
     private static boolean isChangedByClients(char[] password) {
         var text = CharBuffer.wrap(password);
         return !Normalizer.isNormalized(text, Normalizer.Form.NFKC)

@@ -28,7 +28,8 @@ final class PasswordLogin implements ClientInterceptor {
     private final AtomicReference<PasswordMechanism> mechanism;
     private Optional<CompletableFuture<LoginExchange.Session>> session = Optional.empty();
 
-    /// @param mechanism that was right last: users whom Kafka's tools have made may have one of the two only
+    /// @param mechanism the mechanism that last succeeded; users created with Kafka's tools may have only one of the
+    ///     two
     PasswordLogin(String user, char[] password, AtomicReference<PasswordMechanism> mechanism) {
         this.user = user;
         this.password = password;
@@ -74,7 +75,7 @@ final class PasswordLogin implements ClientInterceptor {
             if (Problems.fromThrowable(Futures.cause(failure)).getReason() != ErrorReason.ERROR_REASON_LOGIN_REFUSED) {
                 return CompletableFuture.failedFuture(failure);
             }
-            // The broker does not say whether it knows the user by the other mechanism only.
+            // The error does not reveal whether the user has only the other mechanism, so try that too.
             var other = other(usual);
             return new LoginExchange(other, user, password).begin(channel).thenApply(login -> {
                 mechanism.set(other);
@@ -95,7 +96,8 @@ final class PasswordLogin implements ClientInterceptor {
         }
     }
 
-    /// The trailers of a call. One that failed with its login has those of the login, in which the broker explains it.
+    /// Returns the call's trailers, or the login's if the call failed because of it. Those hold the broker's
+    /// explanation.
     private static Metadata explained(
             CompletableFuture<LoginExchange.Session> login, Status status, Metadata trailers) {
         if (!login.isCompletedExceptionally()) {
@@ -113,7 +115,7 @@ final class PasswordLogin implements ClientInterceptor {
         }
     }
 
-    /// Adds the token to a call once it is there.
+    /// Adds the session token to a call once the login completes.
     private static final class Shown extends CallCredentials {
         private final CompletableFuture<LoginExchange.Session> session;
 

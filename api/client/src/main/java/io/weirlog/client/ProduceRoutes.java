@@ -21,8 +21,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The sender's streams, one for each broker, and which of them a partition's batches take: the leader's, or any
-/// broker's (which passes them on) while the leader is unknown or out of reach. Belongs to the sender's thread.
+/// Keeps one produce stream for each broker, and routes batches to the leader. While the leader is unknown or
+/// unreachable, batches go to any broker, which forwards them. Only the sender thread uses it.
 final class ProduceRoutes {
     private static final long OPENING_NANOS_MAX = Duration.ofSeconds(10).toNanos();
     /// How much later than its timeout an answer may come before its stream counts as broken.
@@ -35,15 +35,15 @@ final class ProduceRoutes {
     private final ProduceStream.Listener listener;
     private final Consumer<Runnable> mailbox;
     private final DataPlane dataPlane = new DataPlane(BufferSource.HEAP);
-    /// Each is parsed once: a batch takes its leader's several times.
+    /// Caches parsed addresses, because each batch looks up its leader's several times.
     private final Map<String, Optional<Address>> addresses = new HashMap<>();
     private final Map<Address, ProduceStream> streams = new HashMap<>();
     private final Set<ProduceStream> draining = new HashSet<>();
     private final Map<Address, Failures> failures = new HashMap<>();
 
-    /// A stream that takes another batch now.
+    /// A stream that can accept another batch now.
     ///
-    /// @param topic as it was known when this was chosen
+    /// @param topic the metadata from which the route was chosen
     record Route(ProduceStream stream, Routing routing, TopicMetadata topic) {}
 
     private record Failures(int count, long notBeforeNanos) {}
@@ -61,13 +61,12 @@ final class ProduceRoutes {
         this.mailbox = mailbox;
     }
 
-    /// Where the lane's next batch may go now; empty if it has to wait. Opens the stream that it will take.
+    /// Returns the route for the lane's next batch, or empty if it must wait. Opens the stream if needed.
     Optional<Route> of(PartitionLane lane, TopicMetadata topic, long nowNanos) {
         var leaderAddress = address(topic.leader(lane.partition().partition()));
         var address = leaderAddress.isPresent() ? leaderAddress.get() : connections.any();
         var stream = streams.get(address);
-        // Two streams have no order between them, not even to the same address: those on their way must be done
-        // first.
+        // Streams are unordered, even to the same address, so finish the batches in flight before switching.
         if (lane.stream().isPresent()
                 && !lane.stream().get().equals(stream)
                 && lane.window().anyInFlight()) {
@@ -81,7 +80,7 @@ final class ProduceRoutes {
         return stream.takesMore() ? Optional.of(new Route(stream, routing, topic)) : Optional.empty();
     }
 
-    /// Where a leader is reached, if that is worth trying.
+    /// Returns the leader's address, or empty if it is unknown or currently avoided.
     private Optional<Address> address(Optional<LeaderDescription> leader) {
         if (leader.isEmpty()) {
             return Optional.empty();
@@ -100,9 +99,9 @@ final class ProduceRoutes {
                 .isPresent();
     }
 
-    /// Takes back what is late and in flight to a broker that leads the lane's partition no longer and is silent: it
-    /// may hang, and never tell. One that is not silent tells what became of its appends, when it has come to them.
-    /// What any broker answers is asked of others than a silent one from now on.
+    /// Abandons and returns the late batches in flight to a silent former leader, which may never respond. A broker
+    /// that still responds keeps its batches, because it will report their outcomes. Requests that any broker can serve
+    /// also move away from a silent broker.
     List<ProducerBatch> takeOvertaken(PartitionLane lane, List<ProducerBatch> late, long silentSinceNanos) {
         var stream = lane.stream().filter(each -> each.heardNanos() - silentSinceNanos <= 0);
         if (stream.isEmpty()) {
@@ -174,12 +173,12 @@ final class ProduceRoutes {
         connections.reached(stream.address());
     }
 
-    /// Goes on elsewhere; what is in flight is still answered.
+    /// Stops routing to a stopping broker. Batches in flight still get their responses.
     void draining(ProduceStream stream) {
         stream.onDraining();
         streams.remove(stream.address(), stream);
         draining.add(stream);
-        // Behind the same address there may be others, but not at the end of this connection.
+        // Drop the connection: a new one to the same address may reach another broker.
         connections.unreachable(stream.address(), stream.channel());
         delayNext(stream.address());
         finishIfDrained(stream);
@@ -191,7 +190,7 @@ final class ProduceRoutes {
         }
     }
 
-    /// Forgets a stream that is over, and waits a little longer each time before the broker is tried again.
+    /// Removes an ended stream, and increases the backoff before reconnecting to its broker.
     void ended(ProduceStream stream, Problem problem) {
         stream.onEnded();
         draining.remove(stream);
@@ -212,7 +211,7 @@ final class ProduceRoutes {
         failures.put(address, new Failures(count, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis)));
     }
 
-    /// Takes the leader that a broker named when it refused a batch.
+    /// Caches the leader hint in a batch's error.
     void leaderNamed(ProducerBatch batch, Problem problem) {
         var named = problem.getMetadataMap();
         try {
@@ -226,7 +225,7 @@ final class ProduceRoutes {
                                 named.getOrDefault("leader_address", "")));
             }
         } catch (NumberFormatException e) {
-            // A broker that cannot name the leader properly: fresh metadata will.
+            // Ignore a malformed hint. The metadata refresh finds the leader.
             return;
         }
     }

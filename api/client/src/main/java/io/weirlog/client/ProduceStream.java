@@ -25,25 +25,25 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// One `Produce` stream to one broker. All but its callbacks belongs to the sender's thread.
+/// One `Produce` stream to one broker. Everything but its gRPC callbacks runs on the sender thread.
 ///
 /// ```
 /// OPENING ── initial answered ──▶ OPEN ── the broker drains ──▶ DRAINING ── all answered ──▶ ENDED
 ///    └───────────── broken, refused or cancelled, from any state ──────────────────────────────▲
 /// ```
 ///
-/// Appends are sent only when OPEN: so if the stream breaks before, surely nothing was appended.
+/// Appends are sent only in the OPEN phase, so a stream that breaks earlier has appended nothing.
 final class ProduceStream {
     private static final int INBOUND_AHEAD = 256;
-    /// Each request for more answers wakes the network's thread.
+    /// Responses are requested in bulk, because each request wakes the network thread.
     private static final int INBOUND_PORTION = INBOUND_AHEAD / 2;
     /// Used where the broker states no limit.
     private static final int IN_FLIGHT_APPENDS_DEFAULT = 256;
     private static final long IN_FLIGHT_BYTES_DEFAULT = 16 * 1024 * 1024;
     private static final int ALIASES_MAX = 1_000;
-    /// What a request message may take besides its batch.
+    /// The space reserved in a request for fields other than the batch.
     private static final int REQUEST_OVERHEAD_BYTES = 1024;
-    /// For the answer to the first append after a pause: as long as brokers wait for replicas by default.
+    /// The time allowed for the first response after throttling. It equals the brokers' default wait for replicas.
     private static final long ANSWER_SECONDS_MAX = 30;
 
     enum Phase {
@@ -53,7 +53,7 @@ final class ProduceStream {
         ENDED
     }
 
-    /// What the stream tells the sender, on the sender's thread.
+    /// Receives the stream's events on the sender thread.
     interface Listener {
         void opened(ProduceStream stream, ProduceInitialized initialized);
 
@@ -81,8 +81,8 @@ final class ProduceStream {
     private int batchBytesMax = Integer.MAX_VALUE;
     private long correlationId;
     private boolean gaveUp;
-    /// A broker that holds this client back says before each pause how long it will be, and reads one append after it.
-    /// Until that one is answered none is late, however many were sent.
+    /// No append is overdue before this time. A throttling broker announces each pause and reads one append after it,
+    /// so the others in flight must wait too.
     private long patientUntilNanos = openedAtNanos;
 
     /// @param mailbox runs what it is given on the sender's thread, in order
@@ -117,7 +117,8 @@ final class ProduceStream {
         return openedAtNanos;
     }
 
-    /// Whether another append may be sent. The last one may go beyond the broker's limit of bytes: then it reads later.
+    /// Returns whether another append may be sent. The last one may exceed the byte limit; the broker then delays
+    /// reading.
     boolean takesMore() {
         return phase == Phase.OPEN && inFlight.size() < inFlightAppendsMax && inFlightBytes < inFlightBytesMax;
     }
@@ -127,7 +128,7 @@ final class ProduceStream {
         return batchBytesMax;
     }
 
-    /// Why the broker will never take a batch, if so.
+    /// Returns an error if the batch exceeds this broker's size limit.
     Optional<Problem> refusal(ProducerBatch batch) {
         var bytes = batch.encodedBytes();
         return bytes <= batchBytesMax
@@ -169,8 +170,7 @@ final class ProduceStream {
         }
     }
 
-    /// The batch that the result is about, which is no longer in flight; empty if the broker answers what was
-    /// not asked.
+    /// Removes and returns the batch for this result, or empty if its correlation id is not in flight.
     Optional<ProducerBatch> take(AppendResult result) {
         var batch = inFlight.remove(result.getCorrelationId());
         if (batch == null) {
@@ -184,12 +184,12 @@ final class ProduceStream {
         return Optional.of(batch);
     }
 
-    /// When the broker last said anything: one that works, however slowly, goes on answering.
+    /// Returns the time of the broker's last message. A slow but working broker keeps responding.
     long heardNanos() {
         return heardNanos;
     }
 
-    /// Waits for this batch's answer no longer; one that comes all the same is ignored.
+    /// Stops waiting for this batch's response. A late response is ignored.
     void giveUp(ProducerBatch batch) {
         if (inFlight.values().remove(batch)) {
             inFlightBytes -= batch.encodedBytes();
@@ -197,7 +197,7 @@ final class ProduceStream {
         }
     }
 
-    /// Everything in flight, in the order sent, which is in flight no longer.
+    /// Removes and returns all batches in flight, in send order.
     List<ProducerBatch> takeAll() {
         var all = new ArrayList<>(inFlight.values());
         inFlight.clear();
@@ -238,8 +238,8 @@ final class ProduceStream {
         phase = Phase.DRAINING;
     }
 
-    /// Ends the stream with nothing in flight: in peace, unless something was given up. The broker may never answer
-    /// that, or with more than was asked for, and the call would last as long as the connection.
+    /// Ends a stream with nothing in flight. It is cancelled instead of half-closed if a batch was abandoned: a missing
+    /// or unread response would keep the call open for as long as the connection.
     void finish() {
         if (gaveUp) {
             cancel("the remaining responses are no longer needed");
@@ -268,10 +268,10 @@ final class ProduceStream {
         }
     }
 
-    /// Hands what arrives on the network's thread over to the sender's, and asks for more as that handles it: so what
-    /// lies between is bounded.
+    /// Passes responses from the network thread to the sender thread. It requests more only as they are handled, which
+    /// bounds the queue.
     private final class Responses extends CallObserver<Framed<ProduceRequest>, ProduceResponse> {
-        /// The sender's: how many were handled since more were asked for.
+        /// The number of responses handled since the last request for more. Only the sender thread accesses it.
         private int handled;
 
         @Override
@@ -305,7 +305,7 @@ final class ProduceStream {
                             + TimeUnit.SECONDS.toNanos(delay.getSeconds() + ANSWER_SECONDS_MAX)
                             + delay.getNanos();
                 }
-                // A later broker may say what this client does not know.
+                // A newer broker may send unknown message types.
                 case HEARTBEAT, RESPONSE_NOT_SET -> {}
             }
         }

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records of one partition that are sent together, and who wants to hear of them.
+/// Records of one partition that are sent together, with their callbacks.
 ///
-/// It is filled under its lane's lock, encoded by whoever closed it, and from then on belongs to the sender. Its bytes
-/// lie in an array that other batches get when this one is done and gRPC has read all that it was given.
+/// A batch is filled under its lane's lock, encoded by the thread that shut it, and then owned by the sender. Its array
+/// is reused once the batch is complete and gRPC has read every attempt.
 final class ProducerBatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerBatch.class);
 
@@ -44,7 +44,7 @@ final class ProducerBatch {
     private volatile @Nullable Throwable unencodable;
     private boolean released;
 
-    // The sender's alone.
+    // Only the sender thread accesses these fields.
     private int attempts;
     private long sentNanos;
     private Optional<TopicMetadata> topicWhenSent = Optional.empty();
@@ -53,11 +53,11 @@ final class ProducerBatch {
     private boolean stamped;
     private Optional<ProducerNumbers> numbers = Optional.empty();
 
-    /// How records become bytes, and in whose arrays.
+    /// The encoding settings and the source of arrays.
     record Encoding(Compression compression, boolean isTransactional, ArraySource arrays) {}
 
-    /// @param initialBytes room for so many bytes of records is there from the start
-    /// @param initialRecords and for so many callbacks
+    /// @param initialBytes the initial capacity in bytes
+    /// @param initialRecords the initial capacity for callbacks
     ProducerBatch(
             PartitionRef partition,
             ByteString topicId,
@@ -80,7 +80,7 @@ final class ProducerBatch {
         return partition;
     }
 
-    /// Of the topic that the records are meant for: another one may have its name by now.
+    /// Returns the id of the target topic, which guards against a topic recreated under the same name.
     ByteString topicId() {
         return topicId;
     }
@@ -100,7 +100,7 @@ final class ProducerBatch {
     }
 
     void add(ProducerRecord record, long recordBytes, SendCallback callback) {
-        // First: if memory is too short for that, the batch must not have a record that nobody counts.
+        // Grow the list first, so that running out of memory cannot leave a record without a callback.
         callbacks.ensureCapacity(callbacks.size() + 1);
         builder.append(record.timestampMillisOrNow(), record.key(), record.value(), record.headers());
         callbacks.add(callback);
@@ -123,12 +123,12 @@ final class ProducerBatch {
             builder.release();
             keep(Payload.of(bytes, () -> encoding.arrays().giveBack(array(bytes))));
         } catch (Throwable e) {
-            // Such as too little memory, or a codec that this machine cannot load. The sender says so.
+            // Possible causes are too little memory or a codec that cannot load. The sender reports the failure.
             unencodable = e;
         }
     }
 
-    /// What is packed well, or has fewer records than were expected, would hold on to memory that it does not fill.
+    /// Moves the bytes to a smaller array if they fill less than 75% of theirs, as after good compression.
     private ByteBuffer inFittingArray(ByteBuffer bytes) {
         if (bytes.remaining() >= array(bytes).length * 3L / 4) {
             return bytes;
@@ -147,7 +147,7 @@ final class ProducerBatch {
     private synchronized void keep(ReceivedPayload bytes) {
         encoded = bytes;
         if (released) {
-            // Its time was over while it was being encoded.
+            // The batch expired while it was being encoded.
             bytes.close();
         }
     }
@@ -160,7 +160,7 @@ final class ProducerBatch {
         }
     }
 
-    /// Why there are no bytes to send, if so.
+    /// Returns the error if encoding failed.
     Optional<Problem> unencodable() {
         return Optional.ofNullable(unencodable)
                 .map(failure -> Problems.problem(
@@ -170,7 +170,7 @@ final class ProducerBatch {
                                 + encoding.compression().name().toLowerCase(Locale.ROOT) + ": " + failure));
     }
 
-    /// Two batches, each with a half of the records and their callbacks, in place of this one. They are encoded.
+    /// Splits this batch into two encoded batches, each with half of the records and their callbacks.
     List<ProducerBatch> halves() {
         var batch = RecordBatch.of(encoded().duplicate());
         var first = part(batch.sizeBytes());
@@ -201,7 +201,7 @@ final class ProducerBatch {
         return part;
     }
 
-    /// Completes the bytes: with a place in a producer's sequence, or without.
+    /// Writes the checksum and, if given, the producer id, epoch and base sequence.
     void stamp(Optional<ProducerNumbers> numbers) {
         if (stamped && this.numbers.equals(numbers)) {
             return;
@@ -225,12 +225,12 @@ final class ProducerBatch {
         return callbacks.size();
     }
 
-    /// Whether it was tried at least: see [#unencodable].
+    /// Returns whether encoding has finished or failed; see [#unencodable].
     boolean isEncoded() {
         return encoded != null || unencodable != null;
     }
 
-    /// The bytes to send; they change only as long as no attempt is under way.
+    /// Returns the bytes to send. They change only while no attempt is in flight.
     ByteBuffer encoded() {
         return payload().buffer();
     }
@@ -261,7 +261,7 @@ final class ProducerBatch {
         return attempts;
     }
 
-    /// @param topic as it was known then
+    /// @param topic the metadata at the time of the attempt
     void attempted(long sentNanos, TopicMetadata topic, long answerDueNanos) {
         this.attempts++;
         this.sentNanos = sentNanos;
@@ -274,22 +274,22 @@ final class ProducerBatch {
         return sentNanos;
     }
 
-    /// Whether its partition got another leader after it was sent last, or its name went to another topic.
+    /// Returns whether the leader has changed or the topic was recreated since the last attempt.
     boolean isOvertakenBy(TopicMetadata topic) {
         return topicWhenSent.isPresent() && topic.isLedAnew(partition.partition(), topicWhenSent.get());
     }
 
-    /// When its answer must have come, or the stream that carried it is broken.
+    /// Returns the response deadline, after which the stream counts as broken.
     long answerDueNanos() {
         return answerDueNanos;
     }
 
-    /// Completed when all callbacks have been told.
+    /// Returns a future that completes when all callbacks have run.
     CompletableFuture<Void> done() {
         return done;
     }
 
-    /// Whether its callbacks were told; an answer may still come.
+    /// Returns whether the batch was completed or split. A response may still arrive.
     boolean isCompleted() {
         return completed;
     }

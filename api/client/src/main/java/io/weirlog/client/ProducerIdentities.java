@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Who the producer is: asks the cluster for an id, and for its next epoch where a partition needs one. Partitions that
-/// need none stay in the epoch that they have. Belongs to the sender's thread.
+/// Obtains the producer id from the cluster, and a new epoch when a partition needs one. Other partitions keep their
+/// epoch. Only the sender thread uses it.
 final class ProducerIdentities implements IdentitySource {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -19,7 +19,7 @@ final class ProducerIdentities implements IdentitySource {
     private final Consumer<Runnable> mailbox;
     private Optional<ProducerIdentity> newest = Optional.empty();
     private String clusterId = "";
-    /// How many clusters there were before this one.
+    /// Counts changes of the cluster id, so that responses from an earlier cluster are ignored.
     private int clustersBefore;
 
     private boolean asking;
@@ -33,7 +33,7 @@ final class ProducerIdentities implements IdentitySource {
         this.mailbox = mailbox;
     }
 
-    /// While it is empty, it is asked for.
+    /// Requests a new identity in the background if no newer one is available.
     @Override
     public Optional<ProducerIdentity> after(Optional<ProducerIdentity> known, long nowNanos) {
         if (newest.isPresent() && !newest.equals(known) && !isNewer(known, newest.get())) {
@@ -65,7 +65,7 @@ final class ProducerIdentities implements IdentitySource {
                 .isPresent();
     }
 
-    /// Why there is none, if a broker has refused it for good; it is asked again all the same.
+    /// Returns the last request's error if it was non-retriable. Requests continue regardless.
     @Override
     public Optional<Problem> refusal() {
         return refusal;

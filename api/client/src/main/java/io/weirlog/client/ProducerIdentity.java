@@ -1,4 +1,4 @@
 package io.weirlog.client;
 
-/// Who a producer is to the brokers: they take each record of it once.
+/// The producer id and epoch, which brokers use to detect duplicates.
 record ProducerIdentity(long producerId, short epoch) {}

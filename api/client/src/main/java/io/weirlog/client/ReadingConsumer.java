@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// What consumers over a stream have in common: whatever their [PartitionReader] does for them, for one user at a time.
+/// The base of stream consumers. It delegates to a [PartitionReader] and admits one thread at a time.
 abstract class ReadingConsumer implements Consumer {
     final SingleUser use = new SingleUser("consumer");
     final PartitionReader reader;
@@ -57,7 +57,7 @@ abstract class ReadingConsumer implements Consumer {
         return use.alone(() -> !hasToTell() && reader.isCaughtUp());
     }
 
-    /// Whether the next poll has something to tell, even if nothing arrives.
+    /// Returns whether the next poll has a pending error or assignment change to report.
     abstract boolean hasToTell();
 
     @Override

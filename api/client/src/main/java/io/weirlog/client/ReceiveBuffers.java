@@ -3,9 +3,9 @@ package io.weirlog.client;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.weirlog.wire.BufferSource;
 
-/// Memory for received records: of the heap, and what is large comes from the network library's pool. Garbage
-/// collectors treat arrays of half a mebibyte and more as a case of their own, which takes more processor time than
-/// reading the records; and a buffer of the pool that is forgotten is garbage like any other.
+/// Allocates heap buffers for received records, and takes large ones from Netty's pool. Garbage collectors treat arrays
+/// from 512 KiB specially, which costs more CPU than reading the records. A leaked pooled buffer is still
+/// garbage-collected.
 final class ReceiveBuffers implements BufferSource {
     private static final int POOLED_BYTES_MIN = 64 * 1024;
 

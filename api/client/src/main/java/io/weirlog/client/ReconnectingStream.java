@@ -25,11 +25,10 @@ final class ReconnectingStream {
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingStream.class);
     /// How often to look whether the broker has fallen silent while nothing arrives.
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /// A broker may always be silent for so long, or for the request timeout if that is shorter.
+    /// The minimum silence timeout, unless the request timeout is shorter.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int SILENT_HEARTBEATS_MAX = 3;
-    /// How often a broker that goes on sending counts as reached anew: the client then learns who the others are by
-    /// now.
+    /// How often an active stream reports its broker as reached, which keeps the client's broker list fresh.
     private static final long REACHED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Connections connections;
@@ -45,22 +44,22 @@ final class ReconnectingStream {
     private long tookNanos;
     private long reachedNanos;
 
-    /// Whose stream it is; told everything on the thread that calls [#next].
+    /// The session that owns the stream. Its methods run on the thread that calls [#next].
     interface Owner {
-        /// How a new stream's messages come.
+        /// Returns the inbox for a new stream.
         ConsumeStream.Inbox inbox();
 
-        /// What a new stream begins with.
+        /// Returns the first request of a new stream.
         ConsumeInitial initial();
 
         /// Called when the broker is going to stop.
         ///
-        /// @return whether to leave it at once; else the owner does ([#leave]) before the grace is over
+        /// @return true to disconnect at once; otherwise the owner calls [#leave] within the grace period
         default boolean leavesAtOnce(Draining draining) {
             return true;
         }
 
-        /// Whether a message is for the caller of [#next]; else it is dealt with.
+        /// Returns true if the caller of [#next] should receive the message, and otherwise handles it.
         boolean isForCaller(ConsumeResponse message);
 
         /// Called now and then while the stream is waited for.
@@ -69,22 +68,21 @@ final class ReconnectingStream {
         /// The stream is over. The next one begins anew.
         void ended();
 
-        /// Whether another stream may go on after a problem that ended one and will not pass by itself.
+        /// Returns whether to reconnect after an error that is normally not retriable.
         default boolean outlives(Problem problem) {
             return false;
         }
 
-        /// Called when a problem that will not pass by itself is about to be thrown: the next stream may leave out
-        /// what it is about.
+        /// Called before a stream's error is thrown, so that the next stream can omit the topic concerned.
         default void refused(Problem problem) {}
 
-        /// Whether the caller of [#next] had better look now.
+        /// Returns whether [#next] should return now, even without a message.
         default boolean hasNews() {
             return false;
         }
     }
 
-    /// @param broker whom to read from, asked anew for each stream
+    /// @param broker supplies the broker for each new stream
     ReconnectingStream(Connections connections, Supplier<Address> broker, Owner owner) {
         this.connections = connections;
         this.broker = broker;
@@ -93,7 +91,7 @@ final class ReconnectingStream {
 
     /// The next message for the caller, who closes it. Empty if there was none in time.
     ///
-    /// @throws WeirlogException if a broker refuses for good, or none was reached for the request timeout
+    /// @throws WeirlogException on a non-retriable error, or if no broker was reachable for the request timeout
     Optional<Framed<ConsumeResponse>> next(long timeoutNanos) throws InterruptedException {
         var deadlineNanos = System.nanoTime() + timeoutNanos;
         while (!interrupted && !owner.hasNews()) {
@@ -139,7 +137,7 @@ final class ReconnectingStream {
                     : Math.max(shortestSilenceNanos(), SILENT_HEARTBEATS_MAX * heartbeatNanos);
         } else if (message.hasDraining()) {
             LOG.info("{} is shutting down: reading from another broker", current.address());
-            // Behind the same address there may be others, but not at the end of this connection.
+            // Drop the connection: a new one to the same address may reach another broker.
             connections.unreachable(current.address(), current.channel());
             if (owner.leavesAtOnce(message.getDraining())) {
                 over(current, "the broker is draining");
@@ -150,7 +148,7 @@ final class ReconnectingStream {
         return owner.isForCaller(message);
     }
 
-    /// A stream may live for months, in which all other brokers are replaced.
+    /// Keeps the broker list fresh, because all other brokers may be replaced during a long-lived stream.
     private void tellReached(ConsumeStream current) {
         if (current.heardNanos() - reachedNanos >= REACHED_NANOS) {
             reachedNanos = current.heardNanos();
@@ -174,7 +172,7 @@ final class ReconnectingStream {
         owner.ended();
     }
 
-    /// False if it is too early to try again and will still be when `remainingNanos` have passed.
+    /// Opens a stream after the backoff. Returns false if the backoff exceeds `remainingNanos`.
     private boolean open(long remainingNanos) throws InterruptedException {
         var delayNanos = openAgainNanos - System.nanoTime();
         if (delayNanos > 0) {
@@ -191,7 +189,7 @@ final class ReconnectingStream {
         opened.open(dataPlane, owner.initial());
         stream = opened;
         if (interrupted) {
-            // Nobody may have seen it there: open, it would go on for ever, and keep a group's partitions.
+            // A concurrent interrupt may have missed this stream, which would then hold a group's partitions forever.
             interrupt();
         }
         return true;
@@ -231,7 +229,7 @@ final class ReconnectingStream {
         }
     }
 
-    /// The next stream waits a little longer each time, until a broker has answered.
+    /// Sets the reconnect backoff, which grows until a broker responds.
     private void delayNext(long nowNanos) {
         if (losses++ == 0) {
             lostSinceNanos = nowNanos;
@@ -240,13 +238,13 @@ final class ReconnectingStream {
         openAgainNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(RetryPolicy.DEFAULT.delayMillis(losses, jitter));
     }
 
-    /// Whether reading may work again without anybody doing something about it.
+    /// Returns whether the read error is transient.
     static boolean mayPass(Problem problem, int attempts) {
         return !UnaryCalls.isAnswer(problem)
                 && RetryPolicy.DEFAULT.repeatable(problem, attempts, Long.MAX_VALUE, 0) instanceof RetryPolicy.Retry;
     }
 
-    /// Sends over the stream if there is one; another one begins anew.
+    /// Sends the request if a stream is open. Otherwise drops it, because a new stream starts from the current state.
     void send(ConsumeRequest.Builder request) {
         var current = stream;
         if (current != null) {
@@ -254,7 +252,7 @@ final class ReconnectingStream {
         }
     }
 
-    /// Gives back what was taken from a credit, if that is worth a message.
+    /// Returns consumed credit to the broker once enough has accumulated.
     void replenish(CreditWindow credit) {
         var current = stream;
         if (current != null) {

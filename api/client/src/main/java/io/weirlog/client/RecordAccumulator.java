@@ -13,12 +13,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// What was handed over and is not done: the lanes of all partitions and the memory that they share. Thread-safe; it
-/// is where the threads that send records meet the sender.
+/// Holds the pending records: the lanes of all partitions and their shared memory. Thread-safe, because application
+/// threads add records while the sender takes them.
 final class RecordAccumulator {
-    /// What every broker takes, for the time before one has told its limit.
+    /// A batch size that every broker accepts, used until a broker reports its limit.
     private static final int UNTOLD_BYTES_MAX = 1024 * 1024;
-    /// The part of the memory that new batches may take before there are records for it, all together.
+    /// New batches may together preallocate the buffer memory divided by this number.
     private static final int AHEAD_PART = 4;
 
     private final ProducerOptions options;
@@ -30,7 +30,7 @@ final class RecordAccumulator {
     private final Queue<PartitionLane> activated = new ConcurrentLinkedQueue<>();
     private final Set<ProducerBatch> incomplete = ConcurrentHashMap.newKeySet();
     private volatile int batchBytesMax;
-    /// The sender's.
+    /// The lowest limit that a broker has reported. Only the sender thread accesses it.
     private int toldBytesMax = Integer.MAX_VALUE;
 
     private volatile boolean ended;
@@ -50,11 +50,11 @@ final class RecordAccumulator {
         return arrays;
     }
 
-    /// What came of adding a record.
+    /// The result of adding a record.
     enum Added {
-        /// Taken; the sender need not know.
+        /// The record joined an open batch, so the sender need not wake up.
         JOINED,
-        /// Taken, and the sender should look.
+        /// The record was added, and the caller must wake the sender.
         WAKE,
         /// Not taken: the producer is closed.
         ENDED
@@ -62,7 +62,7 @@ final class RecordAccumulator {
 
     /// Adds a record whose memory is reserved.
     ///
-    /// @param partition empty: any
+    /// @param partition empty for any partition
     @SuppressWarnings("ReferenceEquality") // Only its identity marks a full batch.
     Added add(TopicMetadata topic, OptionalInt partition, ProducerRecord record, long bytes, SendCallback callback) {
         var lanes = topics.get(topic.name());
@@ -101,7 +101,7 @@ final class RecordAccumulator {
         return new PartitionLane(partition, options, arrays, this::aheadBytesMax, incomplete::add);
     }
 
-    /// Each lane has at most one batch that takes records.
+    /// Returns one lane's share of the preallocation limit. Each lane has at most one open batch.
     private int aheadBytesMax() {
         return (int) Math.min(Integer.MAX_VALUE, memory.sizeBytes() / AHEAD_PART / laneCount.get());
     }
@@ -134,18 +134,18 @@ final class RecordAccumulator {
         return topics.values().stream().flatMap(topic -> topic.all().stream()).toList();
     }
 
-    /// Says that the batch is done: its callbacks are told, its memory is free.
+    /// Removes a completed batch and frees its memory.
     void completed(ProducerBatch batch) {
         if (incomplete.remove(batch)) {
-            // First: whoever waits for the memory needs an array.
+            // Return the array first, because a thread waiting for the memory will need one.
             batch.release();
             memory.release(batch.reservedBytes());
         }
     }
 
-    /// Says that others have taken a batch's place, and its memory.
+    /// Replaces a split batch with its parts, which inherit its memory reservation.
     void replaced(ProducerBatch batch, List<ProducerBatch> parts) {
-        // In one step: who looks through them meanwhile could find neither the parts nor the batch.
+        // Swap atomically, or a concurrent flush could miss both the batch and its parts.
         synchronized (incomplete) {
             incomplete.addAll(parts);
             incomplete.remove(batch);
@@ -166,7 +166,7 @@ final class RecordAccumulator {
         batchBytesMax = Math.min(options.batchBytes(), toldBytesMax);
     }
 
-    /// Takes no record and keeps no memory any more; returns all lanes, whose waiting batches the caller must fail.
+    /// Rejects new batches and empties the array pool. Returns all lanes, whose waiting batches the caller must fail.
     List<PartitionLane> end() {
         ended = true;
         arrays.close();

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Has records deleted by the partitions' leaders. By offset only: that may be repeated, and deletes no more then.
+/// Asks partition leaders to delete records. It uses explicit offsets, so a retry never deletes more.
 final class RecordDeletion implements LeaderCalls.Exchange {
     private static final int PARTITIONS_PER_REQUEST = 1_000;
 

@@ -6,14 +6,14 @@ import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 
-/// Decides what becomes of failed requests. Pure: time and chance are arguments.
+/// Decides whether and when to retry a failed request. Pure: time and randomness are arguments.
 ///
 /// | The failure | A write | A read |
 /// |---|---|---|
-/// | its outcome is unknown | fails as `UNKNOWN`: again might double it; again if it is numbered | – |
-/// | may pass, and surely nothing was appended | again, after a growing delay | again |
-/// | another broker, or newer metadata, may help | again after a refresh, at once if the leader was named | again |
-/// | will come again | fails | fails |
+/// | unknown outcome | fails as `UNKNOWN` to avoid duplicates; retried if idempotent | – |
+/// | transient, and nothing was appended | retried with backoff | retried |
+/// | wrong broker or stale metadata | retried after a refresh, at once with a leader hint | retried |
+/// | permanent | fails | fails |
 record RetryPolicy(Backoff backoff) {
     static final RetryPolicy DEFAULT = new RetryPolicy(new Backoff(20, 1_000));
 
@@ -36,7 +36,7 @@ record RetryPolicy(Backoff backoff) {
 
     /// @param attempts how often these records were sent already, at least once
     /// @param remainingMillis until the delivery timeout
-    /// @param jitter of [0, 1): spreads the retries of many clients
+    /// @param jitter a random value in [0, 1) that spreads the retries of many clients
     Decision append(Problem problem, AppendOutcome outcome, int attempts, long remainingMillis, double jitter) {
         if (outcome != AppendOutcome.APPEND_OUTCOME_NOT_APPENDED) {
             return new Fail(AppendOutcome.APPEND_OUTCOME_UNKNOWN);
@@ -44,15 +44,14 @@ record RetryPolicy(Backoff backoff) {
         return again(problem, attempts, remainingMillis, jitter);
     }
 
-    /// For a write of which nobody knows what became, if it is numbered so that it cannot be doubled; its time is
-    /// watched elsewhere.
+    /// Returns the retry for an idempotent write with an unknown outcome. The delivery timeout is enforced elsewhere.
     Retry unknown(Problem problem, int attempts, double jitter) {
         return again(problem, attempts, Long.MAX_VALUE, jitter) instanceof Retry retry
                 ? retry
                 : new Retry(delayMillis(attempts, jitter), true);
     }
 
-    /// For requests that may be repeated whatever became of them.
+    /// Decides on a request that is safe to repeat regardless of its outcome.
     Decision repeatable(Problem problem, int attempts, long remainingMillis, double jitter) {
         return again(problem, attempts, remainingMillis, jitter);
     }

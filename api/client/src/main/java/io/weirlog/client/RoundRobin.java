@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Takes turns between the partitions of each topic by itself: with one count for all topics, one that gets every
-/// second record would miss half of its partitions. Thread-safe.
+/// Cycles through partitions with one counter for each topic. With a shared counter, a topic that gets every second
+/// record could miss half of its partitions. Thread-safe.
 final class RoundRobin implements Partitioner {
     private final ConcurrentMap<String, AtomicInteger> turns = new ConcurrentHashMap<>();
 
@@ -15,7 +15,7 @@ final class RoundRobin implements Partitioner {
     public OptionalInt partition(ProducerRecord record, int partitions) {
         var turn = turns.get(record.topic());
         if (turn == null) {
-            // From 0, many short-lived producers would all write there.
+            // Start at random, or many short-lived producers would all write to partition 0.
             turn = turns.computeIfAbsent(
                     record.topic(),
                     topic -> new AtomicInteger(ThreadLocalRandom.current().nextInt()));

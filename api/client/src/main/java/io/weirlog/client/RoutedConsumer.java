@@ -18,16 +18,16 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The consumer of partitions that may be led by several brokers: one stream to a broker of the client's choice, its
-/// *home*, and one more to each other leader that the home names. When such a stream
-/// breaks, or its broker does not lead the partition any more, the home is asked again.
+/// Reads partitions from several leaders. It keeps one *home* stream to any broker, and further streams to the leaders
+/// to which that broker redirects. If such a stream breaks or a leader changes, its partitions return to the home
+/// stream.
 ///
-/// A consumer that says its rack is told by a leader of a follower there, and reads on from that (KIP-392). If such a
-/// follower sends it back, or is gone, it stays with the leader for a while.
+/// A leader may redirect a consumer with a rack to a follower in that rack (KIP-392). If that follower fails or
+/// redirects back, the consumer stays with the leader for a while.
 final class RoutedConsumer implements Consumer {
     /// How often to look whether a stream is to be opened again while nothing arrives.
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /// A follower that could not serve is not asked again before.
+    /// How long a partition stays with its leader after a follower failed to serve it.
     private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final ConsumerOptions options;
@@ -37,12 +37,12 @@ final class RoutedConsumer implements Consumer {
     private final SingleUser use = new SingleUser("consumer");
     private final Semaphore arrivals = new Semaphore(0);
     private final StreamConsumer home;
-    /// Written under the polling thread's use, read also by [#close].
+    /// The partitions read outside the home stream. The polling thread writes the map, and [#close] also reads it.
     private final Map<PartitionRef, StreamConsumer> away = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /// All streams but the home.
     private final Set<StreamConsumer> others = new HashSet<>();
-    /// Those of them that read from followers.
+    /// The streams that read from followers.
     private final Set<StreamConsumer> nearby = new HashSet<>();
     /// Until when partitions stay with their leaders.
     private final Map<PartitionRef, Long> leaderUntilNanos = new HashMap<>();
@@ -97,7 +97,7 @@ final class RoutedConsumer implements Consumer {
         }
     }
 
-    /// The records of the first stream that has some, beginning with another one each time.
+    /// Returns the records of the first stream that has any. The starting stream rotates for fairness.
     private List<ConsumerRecord> pollEach(long deadlineNanos) {
         if (away.isEmpty()) {
             return home.poll(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
@@ -202,7 +202,7 @@ final class RoutedConsumer implements Consumer {
                 try {
                     home.takeBack(partition, reached, isPaused);
                 } catch (WeirlogException e) {
-                    // The others go on, and so do the records that were read before.
+                    // Defer the error, so that other partitions continue and records already read are returned.
                     failure = e;
                 }
             }
@@ -323,7 +323,7 @@ final class RoutedConsumer implements Consumer {
     @Override
     public void close() {
         use.end();
-        // Ends a poll that is under way in another thread.
+        // This ends a poll in progress on another thread.
         home.close();
         Set<StreamConsumer> open;
         synchronized (away) { // As its iterators need it: a poll may still be moving partitions.

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class ScramExchange {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int NONCE_BYTES = 24;
-    /// With fewer, whoever poses as a broker could guess at the password from the answer.
+    /// Fewer iterations would make it cheap for a fake broker to guess the password from the proof.
     private static final int ITERATIONS_MIN = 4_096;
     private static final int ITERATIONS_MAX = 1_000_000;
 
@@ -38,7 +38,7 @@ final class ScramExchange {
     }
 
     /// @param challenge the answer to the first message
-    /// @throws IllegalArgumentException if it is none, or asks for less than is safe
+    /// @throws IllegalArgumentException if the challenge is malformed, or its nonce or iteration count is invalid
     byte[] last(byte[] challenge) {
         var server = new String(challenge, StandardCharsets.UTF_8);
         var attributes = attributes(server);
@@ -59,7 +59,7 @@ final class ScramExchange {
         return bytes(withoutProof + ",p=" + Base64.getEncoder().encodeToString(proof));
     }
 
-    /// Whether the broker that sent this knows the user.
+    /// Returns whether the broker's signature proves that it has the user's credentials.
     boolean isProvedBy(byte[] answer) {
         return signature.length > 0
                 && MessageDigest.isEqual(

@@ -27,7 +27,7 @@ final class SecureChannels {
     private final TlsKeys keys;
     private final TlsContext context;
 
-    /// @throws IllegalArgumentException if the files are of no use; it names the one and says what to do
+    /// @throws IllegalArgumentException if a TLS file is unusable; the message names the file and the remedy
     SecureChannels(TlsOptions options) {
         try {
             keys = TlsKeys.open(options.files());

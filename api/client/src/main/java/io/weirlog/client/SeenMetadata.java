@@ -3,34 +3,33 @@ package io.weirlog.client;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/// Up to which index this client has heard of the metadata, so that the answer of a broker that lags behind does
-/// not count. Thread-safe.
+/// Tracks the highest metadata index seen, so that responses from lagging brokers are ignored. Thread-safe.
 ///
-/// Brokers lag for moments. Where answers stay behind for longer, the metadata themselves have gone back, as after
-/// `weirlog metadata force-single`, and count from there.
+/// Brokers lag only briefly. If responses stay behind for longer, the metadata was rolled back, as by `weirlog metadata
+/// force-single`, and the lower index is accepted.
 final class SeenMetadata {
     static final Duration LAG_MAX = Duration.ofSeconds(10);
 
     private long index;
-    /// When an older answer came first, since the newest one.
+    /// The time of the first stale response since the last current one.
     private OptionalLong behindSinceNanos = OptionalLong.empty();
 
-    /// Something was true at this index.
+    /// Records a metadata index from a response.
     synchronized void saw(long seen) {
         if (seen >= index) {
             begin(seen);
         }
     }
 
-    /// The metadata begin anew, with this index.
+    /// Resets the tracked index, even to a lower value.
     synchronized void begin(long first) {
         index = first;
         behindSinceNanos = OptionalLong.empty();
     }
 
-    /// Whether an answer of this index counts; if so, the metadata are there now.
+    /// Returns whether to accept a response with this index, and if so records the index.
     ///
-    /// @param nowNanos of a clock that only goes forward
+    /// @param nowNanos the time on a monotonic clock
     synchronized boolean takes(long answered, long nowNanos) {
         if (answered < index && behindSinceNanos.isEmpty()) {
             behindSinceNanos = OptionalLong.of(nowNanos);

@@ -1,7 +1,7 @@
 package io.weirlog.client;
 
-/// Receives the result of a send exactly once. It runs on the producer's thread, so it must be quick and must not
-/// block.
+/// Receives the result of a send exactly once. It runs on the producer's thread, or within `send` if the record was
+/// never buffered. It must be quick and must not block.
 public interface SendCallback {
     void onAcknowledged(Acknowledgement acknowledgement);
 

@@ -3,13 +3,11 @@ package io.weirlog.client;
 import java.util.List;
 import java.util.Optional;
 
-/// The batches of one partition that were sent and are not done, in the order of their records. Pure; it decides what
-/// may be sent, and what becomes of a batch that was not acknowledged, so that the log never holds them in another
-/// order.
+/// Tracks one partition's sent but incomplete batches, in record order. It decides which may be sent or retried, so
+/// that records are never reordered in the log. Pure.
 ///
-/// What happens to a batch in flight is told by exactly one of [#appended], [#unknown], [#refused], [#rejected],
-/// [#outOfSequence] and [#split]. Each returns the batches that are done because of this, besides one that was
-/// appended.
+/// The caller reports each attempt's result with exactly one of [#appended], [#unknown], [#refused], [#rejected],
+/// [#outOfSequence] and [#split]. All but the last return the batches that fail as a result.
 sealed interface SendWindow<B> permits AbstractSendWindow {
     /// How a batch ends that is not acknowledged.
     enum Fate {
@@ -30,19 +28,19 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
 
     void sent(B batch);
 
-    /// The first batch that waits to be sent again, if it may go now; [#resent] says that it did.
+    /// Returns the first batch awaiting a retry, if it may be sent now. Call [#resent] when sending it.
     Optional<B> nextToResend();
 
     void resent(B batch);
 
-    /// What the batch has to carry, if it is to be told when it comes twice. It changes only as long as the batch is
-    /// nowhere.
+    /// Returns the batch's producer identity and sequence, or empty without idempotence. They change only while no copy
+    /// of the batch can be in flight or in a log.
     Optional<ProducerNumbers> numbers(B batch);
 
     /// The batch is in the log.
     List<Ended<B>> appended(B batch);
 
-    /// Nobody knows whether the batch is in the log, or will be.
+    /// Reports that the attempt's outcome is unknown: the batch may be in the log, or may still reach it.
     List<Ended<B>> unknown(B batch);
 
     /// The batch was not appended this time; it may be sent again.
@@ -51,8 +49,8 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// The batch was not appended this time and never will be. Also for one that waits and is given up.
     List<Ended<B>> rejected(B batch);
 
-    /// Whether [#split] may be called for a batch that was refused: surely no copy of it is, or gets, into the log,
-    /// and its time is not over.
+    /// Returns whether a refused batch may be passed to [#split]: no copy can be in or reach the log, and it has not
+    /// expired.
     boolean maySplit(B batch);
 
     /// The batch was not appended this time; these are to be sent in its place.
@@ -61,19 +59,21 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// The batch was not appended, because those before it in its producer's sequence are missing.
     List<Ended<B>> outOfSequence(B batch);
 
-    /// The time for the batch is over. One in flight keeps its place until it is told what became of it.
+    /// Reports the batch's delivery timeout. A batch in flight stays in the window until its attempt's result is
+    /// reported.
     List<Ended<B>> expired(B batch);
 
     /// Whether nothing can be sent before [#begin].
     boolean needsProducer();
 
-    /// Who sends; empty if nobody has begun, or the broker need not know.
+    /// Returns the producer identity, or empty if it is unset, renounced, or not needed without idempotence.
     Optional<ProducerIdentity> producer();
 
-    /// Goes on as another producer, or in another epoch of the same one.
+    /// Switches to a new producer id or epoch.
     List<Ended<B>> begin(ProducerIdentity next);
 
-    /// The producer's id may be another's from now on: what was sent goes on under it, and nothing new does.
+    /// Retires the current identity, which may now belong to another producer. Sent batches keep it; new ones need
+    /// another.
     void renounce();
 
     /// The batches that wait to be sent again, in order.

@@ -22,16 +22,16 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The producer's own thread: it owns everything that was sent, and takes what is ready from the accumulator.
+/// The producer's background thread. It takes ready batches from the accumulator and owns all sent batches.
 ///
-/// One turn: handle what arrived, send what may be sent, fail what is late, then sleep until one of these is due.
+/// Each turn handles responses, fails expired batches, sends ready ones, and sleeps until more work is due.
 /// [BatchRetries] decides what happens to a batch after a failed attempt.
 final class Sender implements Runnable, ProduceStream.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
     private static final long CHECK_NANOS = Duration.ofMillis(50).toNanos();
     private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long TRIM_NANOS = Duration.ofSeconds(1).toNanos();
-    /// An answer that takes longer than this makes the sender ask who leads now.
+    /// A response slower than this triggers a metadata refresh, in case the leader has changed.
     private static final long SUSPECT_NANOS = Duration.ofMillis(500).toNanos();
     private static final long ASK_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -50,7 +50,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
     private long checkedNanos = System.nanoTime();
     private long askedNanos = checkedNanos;
     private long trimmedNanos = checkedNanos;
-    /// Why nothing is sent any more, or not before the next transaction.
+    /// The reason why sending has stopped, permanently or until the next transaction.
     private Optional<Problem> halted = Optional.empty();
 
     private volatile boolean hurry;
@@ -84,7 +84,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         LockSupport.unpark(thread);
     }
 
-    /// For how long the user's callbacks have kept it from its work.
+    /// Returns how long the currently running callbacks have occupied the sender thread.
     Duration heldUp() {
         return completions.calling();
     }
@@ -93,13 +93,12 @@ final class Sender implements Runnable, ProduceStream.Listener {
         return own.isCurrent();
     }
 
-    /// The same for those who may outlive the sender.
+    /// Returns a handle that identifies the sender thread, for objects that may outlive the sender.
     SenderThread thread() {
         return own;
     }
 
-    /// On the sender's thread: what is sent from now on belongs to another transaction. What is left of the one before
-    /// is nobody's any more.
+    /// Starts a new transaction, and fails the batches left from the previous one. Runs on the sender thread.
     void begin(ProducerIdentity identity) {
         for (var lane : accumulator.lanes()) {
             failWaiting(lane, Completions.transactionOver());
@@ -112,7 +111,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         transaction.begin(identity);
     }
 
-    /// On the sender's thread: sends nothing more, not even again, until the next transaction begins.
+    /// Stops all sends and retries until the next transaction begins. Runs on the sender thread.
     void halt() {
         halted = Optional.of(Completions.transactionOver());
     }
@@ -123,7 +122,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         wake();
     }
 
-    /// Fails what is not done and ends the thread, waiting for that at most `timeout`.
+    /// Fails all pending batches and stops the thread, waiting at most `timeout`.
     void stop(Duration timeout) throws InterruptedException {
         stopping = true;
         wake();
@@ -180,7 +179,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         }
     }
 
-    /// Sends what may be sent of a lane; returns how long until there may be more to do without being woken.
+    /// Sends a lane's ready batches. Returns how many nanoseconds the sender may sleep before checking the lane again.
     private long serve(PartitionLane lane, long nowNanos) {
         var topic = metadata.cached(lane.partition().topic());
         if (topic.isEmpty() || lane.partition().partition() >= topic.get().partitionCount()) {
@@ -224,7 +223,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
                 : CHECK_NANOS;
     }
 
-    /// Sends a batch, or deals with it in another way.
+    /// Sends a batch. One that is too large is split or failed, and one that cannot be encoded is failed.
     ///
     /// @param inWindow whether it was sent before, or is a part of one that was
     private void send(
@@ -235,7 +234,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var unencodable = batch.unencodable();
         if (unencodable.isPresent()) {
             if (inWindow) {
-                // It would come up for ever there.
+                // Remove it from the window, or it would be retried forever.
                 completions.end(lane.window().rejected(batch), unencodable.get());
             } else {
                 completions.failNotAppended(batch, unencodable.get());
@@ -256,7 +255,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         routes.send(lane, batch, route, nowNanos);
     }
 
-    /// Whether the lane may go on as somebody.
+    /// Gives the lane a new producer identity. Returns false if none is available.
     private boolean begin(PartitionLane lane, long nowNanos) {
         var next = identities.after(lane.window().producer(), nowNanos);
         if (next.isPresent()) {
@@ -341,10 +340,10 @@ final class Sender implements Runnable, ProduceStream.Listener {
         }
     }
 
-    /// Asks who leads as long as batches are refused or wait for a late answer.
+    /// Refreshes the leaders of partitions whose batches await a retry or a late response.
     ///
-    /// A leader that hangs neither answers nor breaks its stream. Once there is another one, nobody needs to wait
-    /// for it: what was sent to it may be in the log or not.
+    /// A hanging leader neither responds nor breaks its stream. Once it is replaced, the attempts sent to it end with
+    /// an unknown outcome.
     private void lookForLeaders(long nowNanos) {
         var isTimeToAsk = nowNanos - askedNanos >= ASK_PAUSE_NANOS;
         for (var lane : active) {
@@ -396,7 +395,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
                     .inFlight()
                     .forEach(batch -> completions.fail(batch, problem, AppendOutcome.APPEND_OUTCOME_UNKNOWN));
         }
-        // None, unless the sender has failed between two steps.
+        // Batches remain only if the sender crashed between two steps.
         accumulator
                 .incomplete()
                 .forEach(batch -> completions.fail(batch, problem, AppendOutcome.APPEND_OUTCOME_UNKNOWN));

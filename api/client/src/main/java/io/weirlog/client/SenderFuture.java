@@ -5,8 +5,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// A future that the producer's thread completes, and all that depends on it. That thread must never wait for one:
-/// it would wait for itself, and every record of the producer with it. So the attempt fails instead.
+/// A future that the sender thread completes; its dependent stages have the same type. Waiting for one on that thread
+/// would deadlock the producer, so the wait throws instead.
 class SenderFuture<T> extends CompletableFuture<T> {
     private final SenderThread thread;
 

@@ -2,12 +2,12 @@ package io.weirlog.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// Tells a producer's thread from all others. Each future of a record has this, and a program may keep those for as
-/// long as it runs: so it leads to nothing of the producer once that has ended.
+/// Identifies a producer's sender thread. Every send future holds this handle, and applications may keep futures
+/// indefinitely, so it drops its reference to the thread when the producer ends.
 final class SenderThread {
     private volatile @Nullable Thread thread;
 
-    /// Called on the thread.
+    /// Registers the calling thread as the sender thread.
     void begin() {
         thread = Thread.currentThread();
     }

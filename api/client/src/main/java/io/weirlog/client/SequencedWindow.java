@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/// A window whose batches are numbered without gaps (KIP-98): the leader appends each once, and none before the one
-/// before it. So whatever was not acknowledged can be sent again.
+/// The send window of an idempotent producer. Batches have consecutive sequence numbers (KIP-98), so the leader appends
+/// each once and in order. Any unacknowledged batch can therefore be resent.
 ///
 /// ```
 ///            sent                 refused, unknown, out of sequence
@@ -17,23 +17,23 @@ import java.util.function.ToIntFunction;
 ///                           done ◀───────────────────────────────────────┘
 /// ```
 ///
-/// A batch that waits goes again when nothing after it is in flight, and new ones wait until none does.
+/// A waiting batch is resent when no later batch is in flight. New batches are sent only when none is waiting.
 ///
-/// A batch that is given up, and surely is not in the log, leaves a gap: what was numbered after it is stranded, since
-/// no leader will take it. So is the first of all that wait if the leader misses what was before it: that was lost, or
-/// given up while nobody knew. As soon as nothing else is left, the stranded batches are numbered anew in the
-/// producer's next epoch (KIP-360), in which nothing that is still under way somewhere can be appended. Those of which
-/// an answer is missing cannot go along: they may be in the log under their old number.
+/// Abandoning a batch that is certainly not in the log leaves a sequence gap. Later batches are then *stranded*: no
+/// leader accepts them. All batches are stranded if the oldest is out of sequence, because its predecessor was lost, or
+/// abandoned with an unknown outcome. When only stranded batches remain, they are renumbered in the producer's next
+/// epoch (KIP-360), which fences any delayed attempts. Batches with an unknown outcome fail instead, because they may
+/// be in the log under their old sequence.
 final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Entry<B>> {
     private final ToIntFunction<B> recordCount;
     private Optional<ProducerIdentity> producer = Optional.empty();
     private int nextSequence;
-    /// What comes next has a gap before it. Stranded are some of the entries at the end, or none.
+    /// Whether a sequence gap precedes the next new batch. The stranded entries, if any, are at the end of the list.
     private boolean gap;
-    /// Others may have the producer's id.
+    /// Whether the identity is retired, because another producer may have the same id.
     private boolean renounced;
 
-    /// @param recordCount of a batch
+    /// @param recordCount returns the number of records in a batch
     SequencedWindow(int sizeMax, ToIntFunction<B> recordCount) {
         super(sizeMax);
         this.recordCount = recordCount;
@@ -101,7 +101,7 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
         return !entry.uncertain && !entry.expired;
     }
 
-    /// The parts have the numbers of the batch, so that what was numbered after it can follow them.
+    /// The parts take over the batch's sequence range, so later batches keep their sequences.
     @Override
     public void split(B batch, List<B> parts) {
         var whole = find(batch);
@@ -192,7 +192,7 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
     static final class Entry<B> extends AbstractSendWindow.Entry<B> {
         private final int records;
         private int sequence;
-        /// An attempt had no certain end: a copy may be in the log, or get there.
+        /// Whether an attempt had an unknown outcome, so that a copy may be in the log or still reach it.
         private boolean uncertain;
         private boolean stranded;
 

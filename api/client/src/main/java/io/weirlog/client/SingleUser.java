@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Guards what only one thread at a time may use: a second one is told instead of spoiling the first one's work. Any
-/// thread may end it.
+/// Guards an object that only one thread may use at a time. A second thread gets an exception instead of corrupting the
+/// state. Any thread may close the guard.
 final class SingleUser {
     private final String what;
     private final ReentrantLock lock = new ReentrantLock();
@@ -31,9 +31,9 @@ final class SingleUser {
         }
     }
 
-    /// Takes it for several actions, until [#release].
+    /// Acquires the guard until [#release].
     ///
-    /// @throws IllegalStateException if it is in use, be it by the same thread, or has ended
+    /// @throws IllegalStateException if the guard is closed or held, even by this thread
     void take() {
         checkOpen();
         if (lock.isHeldByCurrentThread()) {
@@ -43,7 +43,7 @@ final class SingleUser {
             throw new IllegalStateException("another thread is using this " + what);
         }
         if (ended) {
-            // Between the two looks, and its last action may be over.
+            // It was closed after the first check, and the cleanup may already have run.
             lock.unlock();
             checkOpen();
         }
@@ -64,8 +64,8 @@ final class SingleUser {
         ended = true;
     }
 
-    /// Runs the last action when the user is gone, who has at most `timeout` for that. The action itself may still
-    /// use it.
+    /// Runs the cleanup action once the guard is free, and skips it if that takes longer than `timeout`. The action may
+    /// still use the closed object.
     void afterwards(Runnable action, Duration timeout) {
         try {
             if (lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {

@@ -2,8 +2,8 @@ package io.weirlog.client;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Which partition of one topic gets records that may go to any: one until its batch is closed, then the next
-/// (KIP-480), so that few full batches are sent instead of many small ones. Thread-safe.
+/// Chooses the partition for a topic's records that may go to any. It keeps one until its batch is closed (KIP-480),
+/// which gives fewer and fuller batches. Thread-safe.
 final class StickyPartition {
     private final AtomicInteger current;
 
@@ -21,8 +21,8 @@ final class StickyPartition {
         return partition % topic.partitionCount();
     }
 
-    /// Where to go now that `partition` would need a new batch: the next one that has a leader. If another thread went
-    /// on meanwhile, where that went.
+    /// Advances from `partition` to the next one with a leader. If another thread has already advanced, returns its
+    /// choice.
     int next(TopicMetadata topic, int partition) {
         var next = following(topic, partition);
         return current.compareAndSet(partition, next) ? next : current(topic);

@@ -24,15 +24,15 @@ final class StreamConsumer extends ReadingConsumer {
 
     private final ConsumeSession session;
     private final java.util.function.Consumer<Consumer> onClosed;
-    /// Thrown by the next poll: this one had records to return.
+    /// An error deferred to the next poll, because the current one had records to return.
     private @Nullable WeirlogException failure;
-    /// Partitions that other brokers lead, and where those are; nobody has taken them over yet.
+    /// The pending redirects to other leaders, by partition.
     private final Map<PartitionRef, Address> ledElsewhere = new LinkedHashMap<>();
-    /// Partitions that other brokers would serve from closer by, and where those are.
+    /// The preferred read replicas that the broker has offered, by partition.
     private final Map<PartitionRef, Address> preferred = new LinkedHashMap<>();
 
-    /// @param broker whom to read from, asked anew for each stream
-    /// @param onArrival told whenever a poll may find something, on any thread; must not block
+    /// @param broker supplies the broker for each new stream
+    /// @param onArrival called on any thread whenever a poll may find something; must not block
     StreamConsumer(
             ConsumerOptions options,
             Admin admin,
@@ -50,31 +50,31 @@ final class StreamConsumer extends ReadingConsumer {
         this.onClosed = onClosed;
     }
 
-    /// The partitions that were found to be led by other brokers since this was asked before, and where those are.
+    /// Returns and clears the pending redirects to other leaders.
     Map<PartitionRef, Address> takeLedElsewhere() {
         var taken = new LinkedHashMap<>(ledElsewhere);
         ledElsewhere.clear();
         return taken;
     }
 
-    /// The same of partitions that had better be read elsewhere.
+    /// Returns and clears the offered preferred read replicas.
     Map<PartitionRef, Address> takePreferred() {
         var taken = new LinkedHashMap<>(preferred);
         preferred.clear();
         return taken;
     }
 
-    /// Where it is in a partition, for another consumer to go on from.
+    /// Returns a copy of a partition's position from which another consumer can continue.
     Optional<PartitionReading> handedOver(PartitionRef partition) {
         return use.alone(() -> session.reading(partition).map(PartitionReading::handedOver));
     }
 
-    /// Goes on from where another consumer was: for the time before the first poll.
+    /// Takes over another consumer's positions. Call it before the first poll.
     void adopt(Collection<PartitionReading> handedOver) {
         session.adopt(handedOver);
     }
 
-    /// Whether a stream has ended since this was asked before.
+    /// Returns whether a stream has ended since the last call.
     boolean takeBroken() {
         return session.takeBroken();
     }
@@ -87,7 +87,7 @@ final class StreamConsumer extends ReadingConsumer {
         });
     }
 
-    /// Whether the broker has sent anything of a partition, or told its end, since the partition came here.
+    /// Returns whether a batch or an end-of-partition message has arrived since this consumer took the partition.
     boolean hasServed(PartitionRef partition) {
         return use.alone(() ->
                 session.reading(partition).filter(PartitionReading::isServed).isPresent());
@@ -95,8 +95,8 @@ final class StreamConsumer extends ReadingConsumer {
 
     /// Asks the broker again for a partition that was given away.
     ///
-    /// @param position where the other consumer had come to, if it knew
-    /// @param paused whether nothing of it is wanted now
+    /// @param position the other consumer's position, if known
+    /// @param paused whether the application has paused the partition
     void takeBack(PartitionRef partition, Optional<PartitionReading> position, boolean paused) {
         use.alone(() -> {
             session.reading(partition).ifPresent(reading -> {
@@ -223,7 +223,7 @@ final class StreamConsumer extends ReadingConsumer {
         use.afterwards(
                 () -> {
                     reader.drop();
-                    // A poll that was under way may have opened another stream.
+                    // A concurrent poll may have opened another stream.
                     session.interrupt();
                 },
                 CLOSE_TIMEOUT);

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /// The group consumer over a `Consume` stream: everything but the answers to commits happens on the thread that
 /// polls.
 ///
-/// A change of the assignment is told only while a poll has no records to return: what it returns next time counts
-/// as dealt with by then, and can be committed before partitions are let go.
+/// A poll reports assignment changes only while it has no records to return. All records read until then count as
+/// processed, so they can be committed before partitions are released.
 final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer {
     private static final Logger LOG = LoggerFactory.getLogger(StreamGroupConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -34,11 +34,11 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     private final GroupCommitter committer;
     private final java.util.function.Consumer<Consumer> onClosed;
     private final CompletionThread answers = new CompletionThread("weirlog-commits");
-    /// Thrown by the next poll: this one had records to return.
+    /// An error deferred to the next poll, because the current one had records to return.
     private @Nullable WeirlogException failure;
 
     private boolean polling;
-    /// Who polled last: the only one that can know how far the records of that poll are.
+    /// The thread that polled last. Only it can know whether that poll's records are processed.
     private @Nullable Thread poller;
 
     StreamGroupConsumer(
@@ -82,18 +82,18 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         });
     }
 
-    /// Polls, and hands on what has come, or where reading has come to without records: until `dealing` is done nobody
-    /// else uses the consumer. If it throws, the records come again.
+    /// Polls, and passes the records and new positions to `dealing`, even if only positions have changed. No other
+    /// thread may use the consumer meanwhile. If `dealing` throws, the records are delivered again.
     ///
-    /// The consumer commits nothing by itself any more: a late commit could take the group back.
+    /// Disables automatic commits, because a delayed commit could move the group's offsets backwards.
     ///
-    /// @return how many records were dealt with
+    /// @return the number of records processed
     <E extends Exception> int deal(Duration wait, Dealing<E> dealing) throws E {
         use.take();
         try {
             committer.abandon();
             var records = poll(wait);
-            // Of what has gone since it was read, others write the effect.
+            // Drop the records of lost partitions, which their new owner will process.
             records.removeIf(record -> assignments.hasLost(record.partitionRef()));
             var reached = assignments.reached(
                     records.stream().map(ConsumerRecord::partitionRef).collect(Collectors.toSet()));
@@ -128,19 +128,20 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         }
     }
 
-    /// Whether only the group can tell where to go on: it has lost this member, or the offsets may be committed or not.
+    /// Returns whether the consumer must rejoin to learn its positions: it lost its membership, or the commit is in
+    /// doubt.
     private static boolean knowsLess(WeirlogException failure) {
         return failure instanceof TransactionInDoubtException
                 || failure.reason() == ErrorReason.ERROR_REASON_UNKNOWN_MEMBER
                 || failure.reason() == ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH;
     }
 
-    /// What was polled, for whoever commits it together with something else.
+    /// Processes polled records, and commits their offsets together with its own output.
     interface Dealing<E extends Exception> {
         void deal(List<ConsumerRecord> records, Progress progress) throws E;
     }
 
-    /// @param committer the member, as whom to commit
+    /// @param committer a request that identifies the committing member
     record Progress(CommitOffsetsRequest committer, List<GroupAssignments.Reached> reached) {
         List<OffsetCommit> offsets() {
             return reached.stream().map(Progress::offset).toList();
@@ -157,7 +158,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         }
     }
 
-    /// These were not dealt with: the next poll returns them again, as far as their partitions are still here.
+    /// Rewinds to these unprocessed records, so that polls return them again if their partitions are still assigned.
     void giveBack(List<ConsumerRecord> records) {
         use.alone(() -> {
             var given = new HashSet<PartitionRef>();
@@ -216,7 +217,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     private void throwFailure() {
         var thrown = failure;
         if (thrown != null) {
-            // Who is fenced stays so.
+            // Fencing is permanent, so keep that error for later polls.
             failure = thrown instanceof MemberFencedException ? thrown : null;
             tellChanges();
             throw thrown;
@@ -293,7 +294,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         return use.alone(() -> unlessFenced(() -> committer.positions(offsets)));
     }
 
-    /// Nothing is left to commit by then: without this, that would look like success.
+    /// Fails the commit of a fenced member. It has no partitions left, so its empty commit would otherwise succeed.
     private CompletableFuture<Void> unlessFenced(Supplier<CompletableFuture<Void>> commit) {
         return failure instanceof MemberFencedException fenced ? CompletableFuture.failedFuture(fenced) : commit.get();
     }
@@ -308,7 +309,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         return failure != null || assignments.hasChange();
     }
 
-    /// Lets the consumer commit nothing by itself any more.
+    /// Disables automatic commits.
     void abandon() {
         committer.abandon();
     }

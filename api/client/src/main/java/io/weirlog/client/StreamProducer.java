@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// rest to the [Sender].
 final class StreamProducer implements Producer {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-    /// How long the sender may take to begin with a task. Only callbacks keep it from that.
+    /// How long to wait for the sender to run a task. Only blocking callbacks can delay it that long.
     private static final Duration TASK_TIMEOUT = Duration.ofSeconds(30);
-    /// Callbacks that take less are not worth a word.
+    /// Error messages mention callbacks only if they have blocked the sender for at least this long.
     private static final Duration HELD_UP_MIN = Duration.ofMillis(500);
 
     private final ProducerOptions options;
@@ -84,7 +84,7 @@ final class StreamProducer implements Producer {
         return WeirlogException.append(problem, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, cause);
     }
 
-    /// False if the producer was closed meanwhile.
+    /// Adds the record to the accumulator. Returns false if the producer was closed meanwhile.
     private boolean hand(ProducerRecord record, SendCallback callback) throws InterruptedException {
         var topic = topic(record);
         var partition = choice.of(record, topic);
@@ -120,7 +120,7 @@ final class StreamProducer implements Producer {
         if (record.partition().orElse(0) < topic.partitionCount()) {
             return topic;
         }
-        // It may have been added since.
+        // The partition may have been added since the topic was cached.
         if (maxBlock.isZero()) {
             metadata.ask(record.topic());
             return topic;
@@ -128,8 +128,8 @@ final class StreamProducer implements Producer {
         return metadata.fresh(record.topic(), maxBlock);
     }
 
-    /// The callbacks of one batch share it: while no broker can be asked, each of thousands would hold up all
-    /// records.
+    /// Returns how long to wait for metadata. The callbacks of one batch share this limit; otherwise each of thousands
+    /// could stall the sender for the full time while brokers are unreachable.
     private Duration maxBlock() {
         if (!sender.isSenderThread()) {
             return options.maxBlock();
@@ -169,7 +169,7 @@ final class StreamProducer implements Producer {
                 Map.of("limit", "bufferBytes")));
     }
 
-    /// What keeps records from being done, if that is no broker.
+    /// Returns an explanation if a callback is blocking the sender thread.
     private Optional<String> heldUp() {
         var heldUp = sender.heldUp();
         return heldUp.compareTo(HELD_UP_MIN) < 0
@@ -178,12 +178,12 @@ final class StreamProducer implements Producer {
                         + heldUp.toMillis() + " ms: let it run on a thread of its own");
     }
 
-    /// What is sent from now on belongs to another transaction.
+    /// Starts a new transaction with this identity.
     void begin(ProducerIdentity identity) {
         onSender(() -> sender.begin(identity));
     }
 
-    /// Gives up what is not sent yet, and does not repeat what was.
+    /// Fails the unsent batches and stops retries.
     void halt() {
         onSender(sender::halt);
     }
@@ -258,7 +258,7 @@ final class StreamProducer implements Producer {
                 flush(timeout);
             }
         } catch (WeirlogException e) {
-            // What is not done by now fails, and its callbacks say so.
+            // Stopping the sender fails the remaining records through their callbacks.
             sender.hurry(true);
         }
         try {
@@ -270,7 +270,8 @@ final class StreamProducer implements Producer {
         closed.countDown();
     }
 
-    /// Whoever closes the client next would cut off what another thread, such as a shutdown hook, is flushing.
+    /// Waits for another thread's close, such as a shutdown hook's. Otherwise the caller could close the client during
+    /// that thread's flush.
     private void awaitClosed(Duration timeout) {
         try {
             if (!sender.isSenderThread()) {
@@ -290,7 +291,7 @@ final class StreamProducer implements Producer {
         return new IllegalStateException("the producer is closed");
     }
 
-    /// A record's only object besides its acknowledgement.
+    /// Serves as both future and callback, so that a record needs only this object and its acknowledgement.
     private static final class SendFuture extends SenderFuture<Acknowledgement> implements SendCallback {
         SendFuture(SenderThread thread) {
             super(thread);

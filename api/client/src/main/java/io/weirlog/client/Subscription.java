@@ -8,7 +8,7 @@ import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.Routing;
 import java.util.Collection;
 
-/// Says what a consumer's stream is to read.
+/// Builds the initial request of a consumer's stream.
 final class Subscription {
     private static final int BATCH_BYTES_MAX = 1024 * 1024;
 
@@ -16,7 +16,7 @@ final class Subscription {
 
     /// The first message of a stream.
     ///
-    /// @param readings what was read so far, over earlier streams
+    /// @param readings the positions reached on earlier streams
     static ConsumeInitial initial(
             ConsumerOptions options, Collection<PartitionReading> readings, Credit credit, String clientId) {
         return ConsumeInitial.newBuilder()
@@ -25,7 +25,7 @@ final class Subscription {
                 .setStart(ToProto.start(options.start()))
                 .setIsolation(options.isolation().toProto())
                 .setForm(RecordForm.RECORD_FORM_BATCHES)
-                // It reads from leaders, or closer by: a broker that is neither shall say so.
+                // The consumer reads directly from leaders or nearby followers, so other brokers must redirect it.
                 .setRouting(Routing.ROUTING_LEADER_ONLY)
                 .setRack(options.rack())
                 // A seek to a damaged batch may have been lost with the stream before.
@@ -49,8 +49,8 @@ final class Subscription {
         return wanted.build();
     }
 
-    /// Each partition from where it was read to, as long as its topic is the same: in one deleted and created again the
-    /// old offsets mean nothing (M4).
+    /// Requests each partition at its current position. The topic id is included, because old offsets are meaningless
+    /// in a recreated topic (M4).
     private static ExplicitPartitions onwards(ConsumerOptions options, Collection<PartitionReading> readings) {
         var wanted = ExplicitPartitions.newBuilder();
         for (var reading : readings) {

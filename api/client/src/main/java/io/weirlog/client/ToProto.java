@@ -9,18 +9,18 @@ import io.weirlog.v1.StartPosition;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/// Writes the client's own types in the contract's words.
+/// Converts the client's types to protobuf messages.
 final class ToProto {
     private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private ToProto() {}
 
-    /// By which brokers know a request that is repeated.
+    /// Returns a random id by which brokers recognize a retried request.
     static ByteString newRequestId() {
         return ByteString.copyFrom(new TopicId(UUID.randomUUID()).toBytes());
     }
 
-    /// Of any length: `toNanos()` ends at 292 years.
+    /// Converts a duration of any length, whereas `toNanos()` overflows at 292 years.
     static Duration duration(java.time.Duration duration) {
         return Duration.newBuilder()
                 .setSeconds(duration.getSeconds())

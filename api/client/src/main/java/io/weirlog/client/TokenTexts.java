@@ -12,7 +12,7 @@ final class TokenTexts {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int TOKEN_BYTES = 32;
 
-    /// By which tools that look for secrets in files know a token.
+    /// Lets secret scanners recognize a token.
     private static final String TOKEN_PREFIX = "wlt_";
 
     private TokenTexts() {}

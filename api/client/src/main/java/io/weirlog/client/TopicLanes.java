@@ -6,12 +6,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/// What a producer has for one topic: a lane for each partition that it has sent to, and the partition that gets
-/// records which may go to any. Thread-safe.
+/// A producer's state for one topic: a lane for each partition used so far, and the sticky partition. Thread-safe.
 final class TopicLanes {
     private final StickyPartition sticky;
     private final Function<PartitionRef, PartitionLane> make;
-    /// By partition, null where there is none yet; longer ones take its place.
+    /// The lanes by partition, with null for unused ones. The array is replaced when it must grow.
     private volatile AtomicReferenceArray<PartitionLane> lanes = new AtomicReferenceArray<>(1);
 
     TopicLanes(StickyPartition sticky, Function<PartitionRef, PartitionLane> make) {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /// Describes a topic. A broker knows offsets and sizes of its own replicas only: leaders are asked for the others.
 final class TopicLookup {
-    /// What a leader that does not answer may cost: the rest is worth telling without it.
+    /// The timeout for each leader. The description is still useful without an unresponsive leader's offsets.
     private static final Duration LEADER_MAX = Duration.ofSeconds(2);
 
     private final UnaryCalls calls;

@@ -53,7 +53,7 @@ final class TopicMetadata {
         return name;
     }
 
-    /// The same as requests carry it.
+    /// Returns the topic id in the form that requests use.
     ByteString idBytes() {
         return idBytes;
     }
@@ -70,7 +70,7 @@ final class TopicMetadata {
         return Optional.ofNullable(leaders.get(partition));
     }
 
-    /// Whether the partition was given another leader since `known`, or another topic has its name by now.
+    /// Returns whether the leader has changed or the topic was recreated since `known`.
     boolean isLedAnew(int partition, TopicMetadata known) {
         if (!id.equals(known.id)) {
             return true;
@@ -80,7 +80,7 @@ final class TopicMetadata {
         return now != null && before != null && now.epoch().isAfter(before.epoch());
     }
 
-    /// This, with the leaders of `known` that are of a later epoch: brokers do not all learn of an election at once.
+    /// Merges in the leaders of `known` that have a later epoch, because brokers learn of elections at different times.
     TopicMetadata since(TopicMetadata known) {
         if (!id.equals(known.id)) {
             return this;
@@ -95,7 +95,7 @@ final class TopicMetadata {
         return merged;
     }
 
-    /// The same with what a broker said of one leader, unless something newer is known.
+    /// Returns a copy with this leader, unless the same or a later epoch is already known.
     TopicMetadata withLeader(int partition, LeaderDescription leader) {
         var known = leaders.get(partition);
         if (known != null && !leader.epoch().isAfter(known.epoch())) {

@@ -18,14 +18,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
-/// A transactional id as its coordinator sees it. Each call is repeated as long as that may help: brokers do the same
-/// thing once. For one thread at a time.
+/// Makes the coordinator calls for one transactional id. The calls are idempotent and are retried after transient
+/// errors. Only one thread may use it at a time.
 final class TransactionCoordinator {
     private final TransactionOptions options;
     private final UnaryCalls calls;
     /// Where the coordinator is, as the last answer said.
     private Optional<Address> coordinator = Optional.empty();
-    /// A coordinator that gave no answer. Others may reach it, and pass requests on.
+    /// A coordinator that did not respond. Other brokers may still reach it and forward requests.
     private Optional<Address> silent = Optional.empty();
 
     TransactionCoordinator(TransactionOptions options, UnaryCalls calls) {
@@ -33,7 +33,7 @@ final class TransactionCoordinator {
         this.calls = calls;
     }
 
-    /// Takes the id over from whoever had it.
+    /// Acquires the transactional id, which fences its previous owner.
     ProducerIdentity init(Duration timeout) {
         var request = InitTransactionsRequest.newBuilder()
                 .setTransactionalId(options.transactionalId())
@@ -50,7 +50,7 @@ final class TransactionCoordinator {
         coordinator = Address.tryParse(leader.getAddress()).filter(address -> !silent.equals(Optional.of(address)));
     }
 
-    /// Has offsets committed together with the transaction.
+    /// Adds a group's offsets to the transaction.
     void commitOffsets(ProducerIdentity producer, CommitOffsetsRequest offsets, Duration timeout) {
         var request = offsets.toBuilder()
                 .setTransaction(TransactionRef.newBuilder()
@@ -71,15 +71,15 @@ final class TransactionCoordinator {
 
     /// Commits the transaction.
     ///
-    /// @return who the producer is in the next one
-    /// @throws WeirlogException of which [#isRefusal] says whether it is surely not committed
+    /// @return the producer identity for the next transaction
+    /// @throws WeirlogException if the commit fails; [#isRefusal] returns whether it certainly had no effect
     ProducerIdentity commit(ProducerIdentity producer, Duration timeout) {
         var lost = new AtomicBoolean();
         try {
             return end(producer, TransactionOutcome.TRANSACTION_OUTCOME_COMMIT, timeout, lost);
         } catch (WeirlogException e) {
             if (lost.get() && isFenced(e.problem())) {
-                // Whoever has taken over since may have ended another transaction: of this one nobody knows any more.
+                // The new owner may have ended another transaction since, so this one's outcome is unknown.
                 throw WeirlogException.of(e.problem().toBuilder()
                         .setReason(ErrorReason.ERROR_REASON_UNSPECIFIED)
                         .setMessage("the commit was not answered, and then: " + e.getMessage())
@@ -91,7 +91,7 @@ final class TransactionCoordinator {
 
     /// Aborts the transaction, if it is open.
     ///
-    /// @return who the producer is in the next one: the same if none was open
+    /// @return the producer identity for the next transaction, which is unchanged if none was open
     ProducerIdentity abort(ProducerIdentity producer, Duration timeout) {
         return end(producer, TransactionOutcome.TRANSACTION_OUTCOME_ABORT, timeout, new AtomicBoolean());
     }
@@ -119,7 +119,7 @@ final class TransactionCoordinator {
         return new ProducerIdentity(answer.getProducerId(), (short) answer.getProducerEpoch());
     }
 
-    /// Any other broker would have to pass the request on, so the coordinator is asked itself as long as it answers.
+    /// Calls the coordinator directly to save a hop, and falls back to any broker if it does not respond.
     private EndTransactionResponse end(EndTransactionRequest request, Duration timeout, AtomicBoolean lost) {
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
         var method = TransactionServiceGrpc.getEndTransactionMethod();
@@ -149,7 +149,7 @@ final class TransactionCoordinator {
         return problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED;
     }
 
-    /// Whether a commit that failed so has surely committed nothing.
+    /// Returns whether this error proves that the transaction was not committed.
     static boolean isRefusal(Problem problem) {
         return isFenced(problem)
                 || problem.getReason() == ErrorReason.ERROR_REASON_TRANSACTION_ABORTED

@@ -6,8 +6,8 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
 
-/// Who a producer is in its present transaction, as the coordinator has said. After a gap there is no newer epoch to go
-/// on in: what is missing would be missing in the transaction.
+/// Holds the identity that the coordinator assigned for the current transaction. It offers no new epoch after a
+/// sequence gap, because the transaction would then lack records.
 final class TransactionIdentity implements IdentitySource {
     private Optional<ProducerIdentity> present = Optional.empty();
     private String clusterId = "";

@@ -19,15 +19,15 @@ import org.slf4j.LoggerFactory;
 ///                                  open --no broker takes the abort--> aborted by the next begin
 ///                                  open --another instance has the id, or nobody tells of the commit--> over
 /// ```
-/// The coordinator alone knows why a leader refuses a record: the epoch rises whoever ends a transaction. So whatever
-/// fails is aborted there first, and then explained.
+/// Only the coordinator knows why a leader rejected a record, because every way of ending a transaction raises the
+/// epoch. After a failure, the session therefore aborts first and then determines the cause.
 ///
-/// A transaction is always written the long way, and never by one `Write`: only so the transactional id fences, records
-/// travel encoded while the block still runs, and a transaction may be larger than memory. Its coordinator stores the
-/// same for both.
+/// Transactions always use produce streams, never a single `Write`. Only that way does the transactional id fence, can
+/// encoded records be sent while the block runs, and can a transaction exceed memory. The coordinator stores the same
+/// state for both ways.
 final class TransactionSession {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionSession.class);
-    /// What is on its way, and the abort itself. The transaction's timeout sees to the rest.
+    /// Limits the wait for records in flight, and then for the abort. The transaction timeout is the fallback.
     private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
 
     private final TransactionOptions options;
@@ -39,7 +39,7 @@ final class TransactionSession {
     private boolean unended;
     /// Records of the last transaction may still arrive.
     private boolean uncertain;
-    /// Why there is no further transaction.
+    /// The fatal error that prevents further transactions.
     private @Nullable WeirlogException over;
 
     /// @param requestTimeout how long to look for the coordinator
@@ -123,20 +123,20 @@ final class TransactionSession {
         }
     }
 
-    /// Aborts, and says what to tell the user.
+    /// Aborts the transaction, and returns the exception to throw to the application.
     WeirlogException failed(OpenTransaction transaction, WeirlogException why) {
         abort(transaction);
         return transaction.tell(over == null ? explained(transaction, why) : over);
     }
 
-    /// Aborts what the block has left, as far as there is anything.
+    /// Aborts the transaction unless it is empty or already finished.
     void abort(OpenTransaction transaction) {
         var isToDo = transaction.isUsed() && !transaction.isSettled();
         transaction.settle();
         if (!isToDo) {
             return;
         }
-        // An interrupted thread has the more reason to leave nothing open.
+        // Clear the interrupt for now, so that an interrupted thread can still abort.
         var interrupted = Thread.interrupted();
         unended = true;
         try {
@@ -164,7 +164,7 @@ final class TransactionSession {
             unended = false;
             identity = Optional.of(next);
             if (uncertain && next.equals(own)) {
-                // The coordinator has heard of no record yet: one that still arrives would be in the next transaction.
+                // The coordinator saw no record. Get a new epoch, or a delayed one would join the next transaction.
                 identity = Optional.empty();
                 identity = Optional.of(coordinator.init(timeout));
             }
@@ -226,7 +226,8 @@ final class TransactionSession {
                 : new WeirlogException(message, problem, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, why);
     }
 
-    /// What a leader or the coordinator says of a producer whose transaction is over, and which nobody has taken over.
+    /// Returns whether the reason means that a timeout or an operator ended the transaction. The caller has already
+    /// checked for a takeover.
     private static boolean isEndedByOthers(ErrorReason reason) {
         return reason == ErrorReason.ERROR_REASON_PRODUCER_FENCED
                 || reason == ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN

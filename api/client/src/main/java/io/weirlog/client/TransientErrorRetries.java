@@ -12,14 +12,14 @@ final class TransientErrorRetries {
     private final Map<PartitionReading, Long> resumeAtNanos = new HashMap<>();
     private final long patienceNanos;
 
-    /// @param patienceNanos after this much trouble it is the user's
+    /// @param patienceNanos how long a partition may fail before the application gets the error
     TransientErrorRetries(long patienceNanos) {
         this.patienceNanos = patienceNanos;
     }
 
-    /// Has a partition tried again after a while.
+    /// Schedules a retry of the partition after a backoff.
     ///
-    /// @return false if it has been in trouble for too long
+    /// @return false if the partition has been failing for too long
     boolean tryAgain(PartitionReading reading, Problem problem) {
         var nowNanos = System.nanoTime();
         var attempts = reading.troubled(nowNanos);
@@ -36,7 +36,7 @@ final class TransientErrorRetries {
         return true;
     }
 
-    /// Those to try now; each once.
+    /// Removes and returns the partitions whose retry is due.
     List<PartitionReading> takeDue() {
         if (resumeAtNanos.isEmpty()) {
             return List.of();

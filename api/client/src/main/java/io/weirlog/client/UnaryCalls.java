@@ -25,10 +25,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Calls that may be repeated: asked of one broker after the other until one answers or it is clear that none will.
+/// Makes idempotent calls, trying one broker after another until one responds or the call fails permanently.
 final class UnaryCalls {
-    /// How long a broker may take for its answer while there are others to ask; each time that none answers, twice
-    /// as long: some requests take their time.
+    /// The timeout of one attempt if other brokers are known. It doubles after each timeout, because some requests are
+    /// slow.
     private static final Backoff ATTEMPT = new Backoff(3_000, 3_072_000);
 
     private final Connections connections;
@@ -41,21 +41,21 @@ final class UnaryCalls {
         return connections;
     }
 
-    /// How long to wait for an answer that others could give as well.
+    /// Returns the attempt timeout for a request that other brokers could also serve.
     ///
-    /// @param silent how many times nobody has answered
+    /// @param silent the number of attempts that have timed out
     static Duration attempt(int silent) {
         return Duration.ofMillis(ATTEMPT.millis(silent));
     }
 
-    /// @throws WeirlogException if a broker refuses for good, no broker can be reached, or time is up
+    /// @throws WeirlogException on a non-retriable error or a timeout, or if no broker is reachable
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         return call(method, request, timeout, problem -> Optional.empty());
     }
 
-    /// The same for a request that fails once it was done, such as a deletion.
+    /// Makes a call that returns an error when it is repeated after a success, such as a deletion.
     ///
-    /// @param doneBefore what a refusal means after an attempt whose answer was lost; empty: it is a refusal
+    /// @param doneBefore maps an error that follows a lost response to a successful result; empty if it is a real error
     <Q, R> R call(
             MethodDescriptor<Q, R> method, Q request, Duration timeout, Function<Problem, Optional<R>> doneBefore) {
         var answerLost = false;
@@ -87,7 +87,7 @@ final class UnaryCalls {
                         throw failure;
                     }
                 } else {
-                    // One stopped broker is tried again between the slow ones, and must not count for them.
+                    // Reset the count, or repeated tries of one stopped broker would count as all brokers being down.
                     unreached = 0;
                     if (isSilence(failure.problem())) {
                         connections.lookElsewhere(address);
@@ -96,7 +96,7 @@ final class UnaryCalls {
                             continue;
                         }
                         if (explained.isPresent()) {
-                            // This attempt had only the time that was left.
+                            // The deadline cut this attempt short, so the earlier error is more informative.
                             throw explained.get();
                         }
                     }
@@ -107,14 +107,14 @@ final class UnaryCalls {
         }
     }
 
-    /// A call that is answered with a stream, all of which is handed over in order. Another broker is asked only as
-    /// long as nothing has come.
+    /// Makes a server-streaming call, and passes on the responses in order. It fails over only before the first
+    /// response.
     ///
     /// @throws WeirlogException if no broker can be reached, the answer breaks off, or time is up
     <Q, R> void stream(MethodDescriptor<Q, R> method, Q request, Duration timeout, Consumer<R> parts) {
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
-        // A broker that hangs would use up the time for all of the answer: one that does not is found before. It may
-        // also have forgotten the login, which is renewed by that.
+        // Find a responsive broker first, because a hanging one would use up the whole timeout. This also renews an
+        // expired login.
         call(ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
         for (var unreached = 1; ; unreached++) {
             var address = connections.any();
@@ -157,8 +157,8 @@ final class UnaryCalls {
         }
     }
 
-    /// Whether the broker has forgotten a login since, as when it has started anew: nothing was done, and the next call
-    /// logs in again.
+    /// Returns whether the broker no longer knows the login, as after a restart. The call had no effect, and the next
+    /// one logs in again.
     private static boolean isLoginExpired(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_LOGIN_EXPIRED;
     }
@@ -176,7 +176,7 @@ final class UnaryCalls {
         }
     }
 
-    /// The one or the other.
+    /// Calls the given broker, or any broker if none is given.
     <Q, R> R callAtOrAny(Optional<Address> address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         return address.isPresent() ? callAt(address.get(), method, request, timeout) : call(method, request, timeout);
     }
@@ -200,7 +200,7 @@ final class UnaryCalls {
         }
     }
 
-    /// Whether a broker may have done what it did not answer.
+    /// Returns whether a broker may have executed the request without responding.
     private static boolean mayHaveArrived(Problem problem, Throwable failure) {
         return isSilence(problem) || (RetryPolicy.isConnectionLoss(problem) && !neverConnected(failure));
     }
@@ -213,7 +213,7 @@ final class UnaryCalls {
                                 || cause instanceof UnknownHostException);
     }
 
-    /// A port for Kafka's clients closes the connection without a word, like a broker that dies.
+    /// Returns a hint for the error message. A Kafka port closes the connection silently, just like a crashing broker.
     private static String likelyCause(Throwable failure) {
         return neverConnected(failure)
                 ? "is a broker running there?"
@@ -225,7 +225,7 @@ final class UnaryCalls {
         return problem.getCode() == Status.Code.DEADLINE_EXCEEDED.value();
     }
 
-    /// Whether this is a broker's answer rather than a passing trouble: it does not know the topic.
+    /// Returns whether the topic or partition is unknown, which is a final answer rather than a transient error.
     static boolean isAnswer(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
                 || problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PARTITION;
@@ -261,7 +261,7 @@ final class UnaryCalls {
         return CallOptions.DEFAULT.withDeadlineAfter(Math.max(timeoutNanos, 1), TimeUnit.NANOSECONDS);
     }
 
-    /// What to do with the end of an asynchronous call; exactly one of the two is called, once.
+    /// Receives the result of an asynchronous call. Exactly one method is called, once.
     interface Done<R> {
         void answered(R answer);
 

@@ -132,7 +132,7 @@ final class WorkSession {
 
     /// Keeps a stream open until the worker has stopped.
     ///
-    /// @throws WeirlogException if a broker refuses for good, or jobs were abandoned
+    /// @throws WeirlogException on a non-retriable error, or if jobs were abandoned
     void run() throws InterruptedException {
         lock.lock();
         try {

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-/// The node of an [EmbeddedBroker], and its folder. Only this class knows classes of the server: an older Java cannot
-/// load them, and must be able to load the others to say so.
+/// The node of an [EmbeddedBroker] and its data directory. Only this class refers to server classes, so that an older
+/// Java can still load the other classes and report the version mismatch.
 final class EmbeddedNode implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             entry(ConfigKeys.CLIENT_HOST.name(), "127.0.0.1"),
@@ -33,7 +33,7 @@ final class EmbeddedNode implements AutoCloseable {
             entry(ConfigKeys.KAFKA_PORT.name(), "0"),
             entry(ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true"),
             entry(ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0"),
-            // The data do not outlive the process, so nobody waits for the disk.
+            // The data does not outlive the process, so writes need no fsync.
             entry(ConfigKeys.TOPIC_DEFAULTS_PREFIX + "durability", "page-cache"),
             entry(ConfigKeys.DISK_RESERVE.name(), "0"));
 
@@ -91,7 +91,7 @@ final class EmbeddedNode implements AutoCloseable {
         delete(folder);
     }
 
-    /// Named after the process, so that people can tell whether one that was left over by a crash is in use.
+    /// Creates the data directory. Its name has the process id, which helps to identify leftovers from crashes.
     private static Path newFolder() {
         try {
             return Files.createTempDirectory(
