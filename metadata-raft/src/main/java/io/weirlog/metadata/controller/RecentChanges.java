@@ -71,7 +71,8 @@ public final class RecentChanges {
         if (known >= newest.index()) {
             return new Next.Nothing();
         }
-        if (known < keptAfter) {
+        // A starting node would take each replayed state for the present, even one before its unregistration.
+        if (known == 0 || known < keptAfter) {
             return new Next.Snapshot(newest);
         }
         Map.Entry<Long, List<MetadataEvent>> change = changes.higherEntry(known);

@@ -61,6 +61,17 @@ class RecentChangesTest {
     }
 
     @Test
+    void aFollowerWithoutMetadataSeesNoPastState() {
+        var recent = new RecentChanges(100);
+        var commands = new RandomCommands(1);
+        for (long index = 1; index <= 3; index++) {
+            var applied = MetadataMachine.apply(recent.newest().state(), index, commands.next());
+            recent.add(MetadataImage.of(applied.state()), applied.events());
+        }
+        assertEquals(new Next.Snapshot(recent.newest()), recent.next(0));
+    }
+
+    @Test
     void aFollowerAheadWaits() {
         assertEquals(new Next.Nothing(), new RecentChanges(1).next(5));
     }
