@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a failed disk means for everyone on it: its partitions go out of service together, those of other disks stay. A
-/// broker without any disk that works is of no use and ends.
+/// Takes all partitions of a failed data directory out of service together; other directories are unaffected. The
+/// broker stops when its last directory fails.
 final class DirectoryFailures implements StorageFailures {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryFailures.class);
 
@@ -28,7 +28,7 @@ final class DirectoryFailures implements StorageFailures {
     private final Consumer<Throwable> allGone;
     private final Map<Path, Long> failedAtMillis = new ConcurrentHashMap<>();
 
-    /// @param hosts all there are, at any time
+    /// @param hosts a live view of all hosted partitions
     DirectoryFailures(
             DataDirectories directories,
             Collection<PartitionHost> hosts,
@@ -40,7 +40,7 @@ final class DirectoryFailures implements StorageFailures {
         this.allGone = allGone;
     }
 
-    /// When each of the folders has failed, since 1970. One that could not be used from the start on is not there.
+    /// Returns when each data directory failed, in epoch milliseconds. Those that were unusable at startup are omitted.
     Map<Path, Long> failedAtMillis() {
         return Map.copyOf(failedAtMillis);
     }

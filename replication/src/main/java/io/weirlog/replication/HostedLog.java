@@ -14,7 +14,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// A partition's log as the cleaner works on it: beside the owner thread, which does only what changes the log.
+/// The cleaner's access to a partition's log. The cleaner runs on its own thread, and passes only the steps that change
+/// the log to the owner.
 final class HostedLog implements CleanableLog {
     private final PartitionHost host;
     private final ShardBinding shard;

@@ -31,10 +31,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/// The partitions of a broker, and their owners. For any thread, but that partitions are added and removed
-/// by one.
+/// The partitions of a broker and the shards that own them. Thread-safe, but only one thread may add and remove
+/// partitions.
 public final class HostedPartitions {
-    /// By data directory. Whoever writes to a disk that gives no answer any more waits, and what it owns with it.
+    /// Each data directory has its own shards, because a hung disk blocks a shard with all its partitions.
     private final Map<Path, List<Shard>> owners = new LinkedHashMap<>();
     private final List<Shard> shards = new ArrayList<>();
     private final Map<TopicPartition, PartitionHost> hosts;
@@ -47,7 +47,7 @@ public final class HostedPartitions {
     private volatile boolean closing;
 
     /// @param hosts an empty concurrent map, which this object fills
-    /// @param onDeath told if an owner ends by an error, after which its partitions answer nobody
+    /// @param onDeath called if an owner dies of an error, after which its partitions no longer respond
     HostedPartitions(
             Map<TopicPartition, PartitionHost> hosts,
             ReplicaManagerConfig config,
@@ -67,13 +67,13 @@ public final class HostedPartitions {
         }
     }
 
-    // Which there are.
+    // Lookup.
 
     Optional<PartitionHost> find(TopicPartition id) {
         return Optional.ofNullable(hosts.get(id));
     }
 
-    /// All there are, at any time.
+    /// Returns a live view of all hosted partitions.
     Collection<PartitionHost> all() {
         return hosts.values();
     }
@@ -87,7 +87,7 @@ public final class HostedPartitions {
         return find(id).flatMap(PartitionHost::soundLog);
     }
 
-    /// What each partition shows to readers.
+    /// Returns the published view of each partition.
     public List<PartitionView> views() {
         return all().stream().map(PartitionHost::view).toList();
     }
@@ -112,7 +112,6 @@ public final class HostedPartitions {
         return sums;
     }
 
-    /// How each partition is doing.
     public List<PartitionStatus> statuses() {
         return all().stream().map(PartitionHost::status).toList();
     }
@@ -174,10 +173,9 @@ public final class HostedPartitions {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    // What their owners do.
+    // Tasks for the owners.
 
-    /// Hands the task to the owner of each partition, until all is being closed. An owner that has died keeps
-    /// nobody else from it.
+    /// Submits the task to the owner of each partition, unless the broker is closing. A dead owner is skipped.
     void tellAll(Consumer<PartitionHost> task) {
         for (var host : hosts.values()) {
             if (!closing) {
@@ -203,7 +201,7 @@ public final class HostedPartitions {
         }
     }
 
-    /// What fails in one partition must not keep the tick from the others.
+    /// Queues a tick on each shard. A failure in one partition does not stop the ticks of the others.
     void tick(LongSupplier nowMillis) {
         for (var shard : shards) {
             if (!closing && ticking.add(shard)) {
@@ -221,7 +219,7 @@ public final class HostedPartitions {
         }
     }
 
-    // The end.
+    // Shutdown.
 
     boolean isClosing() {
         return closing;
@@ -232,7 +230,7 @@ public final class HostedPartitions {
         closing = true;
     }
 
-    /// Completes once no append waits for an acknowledgement, but for those whose owner has died.
+    /// Completes once no append waits for an acknowledgement. Partitions whose owner has died are ignored.
     CompletableFuture<Void> quiet() {
         var signals = new ArrayList<CompletableFuture<Void>>();
         for (var host : hosts.values()) {
@@ -241,7 +239,7 @@ public final class HostedPartitions {
                 host.shard().execute(() -> host.whenQuiet(signal));
                 signals.add(signal);
             } catch (RejectedExecutionException e) {
-                // Nobody will answer them.
+                // The owner is gone and cannot answer these appends, so do not wait for them.
             }
         }
         return CompletableFuture.allOf(signals.toArray(CompletableFuture<?>[]::new));

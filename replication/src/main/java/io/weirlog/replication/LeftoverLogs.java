@@ -46,12 +46,12 @@ final class LeftoverLogs {
         }
     }
 
-    /// Deletes what the former life of the node was deleting when it ended.
+    /// Finishes the deletions that the node's previous run left incomplete.
     void finishDeletions() {
         directories.deleted().forEach(this::finishDeletionLater);
     }
 
-    /// Goes by the topic id in each directory: another topic may have its name by now (M4).
+    /// Deletes the logs of deleted topics. It matches by topic id, because a new topic may have the same name (M4).
     void deleteLeftOver(Set<TopicId> deleted) {
         deleteTails(deleted);
         directories.partitions().forEach(directory -> deleteIfOf(deleted, directory));

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
-/// The partitions that this broker leads, as the streams from brokers that follow them need them.
+/// Gives the followers' streams access to the partitions that this broker leads.
 final class LocalLeaders implements FollowerStream.Leaders {
     private final HostedPartitions hosted;
     private final ReplicationStats stats;
@@ -67,7 +67,7 @@ final class LocalLeaders implements FollowerStream.Leaders {
             return Optional.of(read(fresh.get().slice(), leading));
         }
         return switch (log.read(from.isBefore(start) ? start : from, bytesMax, log.logEndOffset())) {
-            // A log may begin within a batch: whoever asks for that batch's beginning is sent the whole batch.
+            // A log may start within a batch. A read before the start is valid only at that batch's base offset.
             case ReadResult.Slice(var slice)
             when from.isBefore(start) && !slice.baseOffset().equals(from) -> {
                 slice.close();

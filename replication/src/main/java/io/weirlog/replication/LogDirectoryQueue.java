@@ -14,7 +14,7 @@ final class LogDirectoryQueue {
     private static final class Turn {
         final String name;
         final CompletableFuture<Void> ended = new CompletableFuture<>();
-        /// For what the turn still lasts.
+        /// The number of `leave` calls still needed to end the turn.
         int holds = 1;
 
         @Nullable
@@ -26,7 +26,7 @@ final class LogDirectoryQueue {
     }
 
     private final Map<PartitionHost, Turn> turns = new HashMap<>();
-    /// By name, whose turn is the last asked for.
+    /// The most recently requested turn for each directory name.
     private final Map<String, Turn> last = new HashMap<>();
 
     /// Asks for a turn, which lasts until [#leave].
@@ -39,7 +39,7 @@ final class LogDirectoryQueue {
         return before == null ? CompletableFuture.completedFuture(null) : before.ended;
     }
 
-    /// One more [#leave] is to be waited for.
+    /// Extends the host's turn until one more [#leave].
     synchronized void hold(PartitionHost host) {
         var turn = turns.get(host);
         if (turn != null) {

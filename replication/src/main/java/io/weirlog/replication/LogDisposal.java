@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What becomes of the logs of partitions that are let go: they are deleted, put aside, or closed with the node.
+/// Disposes of the logs of released partitions: deletes them, puts them aside, or closes them at shutdown.
 final class LogDisposal {
     private static final Logger LOG = LoggerFactory.getLogger(LogDisposal.class);
 
@@ -135,8 +135,7 @@ final class LogDisposal {
                         .ifPresentOrElse(log -> disposeLater(host, log, disposal), () -> turns.leave(host)));
     }
 
-    /// While all is being closed, the log is closed and stays: what is to be done to it is done after the next
-    /// start.
+    /// Disposes of the log on a disk thread. During shutdown it only closes the log, and the next start disposes of it.
     private void disposeLater(PartitionHost host, PartitionLog log, BiConsumer<PartitionHost, PartitionLog> disposal) {
         try {
             threads.of(log.directory()).execute(() -> dispose(host, log, disposal));
@@ -149,7 +148,7 @@ final class LogDisposal {
         try {
             disposal.accept(host, log);
         } finally {
-            // Whatever was thrown: the next partition of its name would wait for ever.
+            // Leave even after an exception, or the next partition with this name would wait for ever.
             turns.leave(host);
         }
     }
@@ -180,9 +179,9 @@ final class LogDisposal {
         }
     }
 
-    // The end.
+    // Shutdown.
 
-    /// From now on logs are closed and stay.
+    /// From now on logs are only closed, not deleted.
     void startClosing() {
         closing = true;
     }
@@ -202,7 +201,7 @@ final class LogDisposal {
         }
     }
 
-    /// Something was under way that did not end.
+    /// Marks the shutdown as unclean, because an operation on a log did not finish.
     void leavesUnclean() {
         unclean = true;
     }

@@ -87,17 +87,17 @@ final class LogOpener {
                 log, isDistrusted ? watermarks.distrust(host.assignment().id(), log) : saved);
     }
 
-    /// Before the owner gets the log.
+    /// Prepares the log before its owner gets it.
     ///
-    /// @return what is known to be committed of it
+    /// @return the known high watermark
     private Offset makeReady(PartitionLog log, PartitionAssignment assignment) throws IOException {
         try {
             directories.opened(log.directory());
             reports.recheck();
             var watermark = watermarks.opened(assignment.id(), log);
             if (log.config().wasCompacted() && !log.compaction().deletes().isNoted()) {
-                // An older program may have dropped any that were committed. What is noted must outlast what it is
-                // about.
+                // An older version may have dropped any committed delete. Sync first, so that the note never refers to
+                // records that a crash could lose.
                 log.sync();
                 log.compaction().deletes().noteUpTo(watermark);
             }
@@ -127,8 +127,8 @@ final class LogOpener {
     private PartitionLog openAsItIs(Path directory, PartitionHost host) throws IOException {
         var assignment = host.assignment();
         var identity = new PartitionIdentity(assignment.topic(), assignment.id());
-        // Whoever leads a new log begins its epoch at offset 0 (R4). Here many logs are synced together; when its first
-        // batch came, each would wait by itself, and the owner's other partitions with it.
+        // The leader of a new log begins its epoch at offset 0 (R4). Recording it here lets many logs share a sync. At
+        // the first batch each log would sync alone, and block its owner's other partitions.
         var firstEpoch = assignment.isNew() ? Optional.of(assignment.leaderEpoch()) : Optional.<LeaderEpoch>empty();
         var log = PartitionLog.open(
                 storage,
@@ -148,7 +148,8 @@ final class LogOpener {
         return log;
     }
 
-    /// Files that have left their logs: not on the timer's thread, for a large one takes a while.
+    /// Schedules the deletion of files removed from a log. It runs on a disk thread, because a large file would hold up
+    /// the timer.
     private void deleteLater(Path directory, Runnable task, long delayMillis) {
         later.schedule(
                 () -> {

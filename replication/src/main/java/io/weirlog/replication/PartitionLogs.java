@@ -44,7 +44,7 @@ final class PartitionLogs implements PartitionHost.Disk {
 
     private static final long OPEN_AGAIN_MILLIS = 1000;
 
-    /// After errors. Each attempt may read a whole segment.
+    /// The backoff after errors. Each attempt may read a whole segment.
     private static final Backoff RETRY = new Backoff(OPEN_AGAIN_MILLIS, 10_000);
 
     private final Storage storage;
@@ -54,7 +54,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final DelayedTasks later;
     private final LogCleaner cleaner;
     private final DiskThreads threads;
-    /// Recovery works rather than waits.
+    /// A separate pool, because recovery mostly computes rather than waits for the disk.
     private final Execution.Pool recovering;
     private final ReplicationClock clock;
     private final RecoveryProgress progress;
@@ -85,7 +85,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         this.recovering = execution.pool(Execution.Job.RECOVERY, config.recoveryThreads());
     }
 
-    /// Until it has ended, no other partition gets the log's directory.
+    /// Runs the task on a disk thread. No other host gets the log's directory until it has ended.
     @Override
     public void runFor(PartitionHost host, Path directory, Runnable task) {
         turns.hold(host);
@@ -113,7 +113,8 @@ final class PartitionLogs implements PartitionHost.Disk {
         progress.report().ifPresent(state -> LOG.info("recovered {}", state));
     }
 
-    /// Opens or makes the partition's log and gives it to its owner, once what was there before has left its directory.
+    /// Opens or creates the partition's log and gives it to its owner, once any previous host has released the
+    /// directory.
     void open(PartitionHost host, Placement placement) {
         var opened = progress.add();
         switch (placement) {
@@ -121,7 +122,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 var executor = host.assignment().isNew() ? threads.of(directory) : recovering;
                 var free = turns.enter(host);
                 turns.hold(host); // Until it is open, besides until it is released.
-                // While all is being closed the executor refuses, and nothing is opened any more.
+                // During shutdown the executor rejects the task, and the log is not opened.
                 var _ = free.thenRun(() -> executor.execute(() -> opened.accept(openNow(directory, host))));
             }
             case Placement.Offline(var reason) -> {
@@ -144,7 +145,6 @@ final class PartitionLogs implements PartitionHost.Disk {
         return cleaner.stats();
     }
 
-    /// What becomes of logs that are let go.
     LogDisposal disposal() {
         return disposal;
     }
@@ -153,12 +153,12 @@ final class PartitionLogs implements PartitionHost.Disk {
         return progress;
     }
 
-    /// The bytes of its log, 0 if it cannot be opened.
+    /// Opens the log and returns its size in bytes; 0 if it cannot be opened.
     private long openNow(Path directory, PartitionHost host) {
         return openNow(directory, host, 0);
     }
 
-    /// @param retries the attempts in a row that an error has ended
+    /// @param retries the number of consecutive failed attempts
     private long openNow(Path directory, PartitionHost host, int retries) {
         var problem = directories.problem(StorageFailures.folderOf(directory));
         if (problem.isPresent()) {
@@ -200,7 +200,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 retryAfterError(host, e, retries, () -> openNow(directory, host, retries + 1));
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Nobody else would learn of it, and a node that starts waits for all its partitions.
+            // Report the failure here, or a starting node would wait for this partition for ever.
             failed(host, e);
         }
         return 0;
@@ -247,7 +247,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         }
     }
 
-    /// What was being written when the disk was full is cut, if it is not whole.
+    /// Closes and reopens the log. Recovery truncates any partial write that the full disk left.
     @Override
     public void reopen(PartitionHost host, PartitionLog log) {
         if (closing) {
@@ -348,7 +348,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         turns.leave(host);
     }
 
-    /// L3: what is damaged is kept for whoever wants to look at it, and an empty log takes its place.
+    /// Quarantines the damaged log for inspection, and opens an empty one in its place (L3).
     private void replace(Path directory, PartitionHost host) {
         try {
             LOG.warn("{} starts empty; the damaged log is kept as {}", host.name(), directories.quarantine(directory));
@@ -382,13 +382,13 @@ final class PartitionLogs implements PartitionHost.Disk {
         cleaner.add(new HostedLog(host, host.shard(), log));
         var folder = StorageFailures.folderOf(log.directory());
         if (directories.problem(folder).isPresent()) {
-            // It has failed meanwhile. Its partitions were told, and this one had no log yet.
+            // The directory failed during the opening. This partition had no log then, so it ignored the notification.
             host.diskFailures().directoryFailed(folder);
         }
     }
 
-    /// Opens and deletes nothing more, and ends the compaction under way. The owners' threads have to work still: what
-    /// is under way needs them.
+    /// Stops opening and deleting logs, and ends running compactions. The shards must still be running, because the
+    /// work in progress needs them.
     void stop(long millisMax) {
         closing = true;
         disposal.startClosing();

@@ -28,9 +28,9 @@ final class PeriodicTasks {
     private static final long ALLOWANCE_MILLIS = 50;
 
     private final Execution.Timer janitor;
-    /// Note the watermarks of a data directory each.
+    /// The timers that checkpoint the watermarks, one for each data directory.
     private final List<Execution.Timer> noting = new ArrayList<>();
-    /// For what must not wait for a disk: a leader whose streams are silent for some seconds is taken for dead.
+    /// Runs the tasks that must not wait for a disk: followers treat a stream that is silent for some seconds as dead.
     private final Execution.Timer ticks;
 
     private final HostedPartitions hosted;
@@ -69,7 +69,7 @@ final class PeriodicTasks {
     void start(ReplicaManagerConfig config, Execution execution, Runnable reportRecovery) {
         janitor.every(config.retentionInterval().toMillis(), "retention", this::applyRetention);
         for (var folder : directories.online()) {
-            // Each by itself: others must not wait for a disk that gives no answer.
+            // Each directory has its own timer, so that a hung disk does not delay the others.
             var timer = execution.timer();
             noting.add(timer);
             marks.useTimer(folder, timer);
@@ -124,7 +124,7 @@ final class PeriodicTasks {
             hosted.all().forEach(host -> views.put(host.assignment().id(), host::view));
             generations.checkpointed(folder, services.watermarks().write(folder, views));
         } catch (IOException e) {
-            // Its timer's thread is interrupted when all is being closed; then they are noted once more.
+            // Shutdown interrupts the timer's thread, and then writes the checkpoints once more.
             if (!hosted.isClosing()) {
                 failures.failed(folder, e);
             }
@@ -132,7 +132,7 @@ final class PeriodicTasks {
     }
 
     void stop() {
-        // What it has not deleted yet is deleted when the logs are opened again.
+        // Files whose deletion is still scheduled are deleted when their logs are next opened.
         janitor.stop();
         noting.forEach(Execution.Timer::stop);
         ticks.stop();

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Asks partitions' owners what their logs know of producers. Whoever asks while one waits for its turn shares its
-/// answer: the owners' queues for anything but appends have no bound of their own.
+/// Fetches a partition's producer state from its owner. Concurrent lookups of a partition share one queued task,
+/// because an owner's queue bounds only appends.
 final class ProducerLookups {
     private final Map<PartitionHost, CompletableFuture<Optional<List<ProducerTable.Entry>>>> underWay =
             new ConcurrentHashMap<>();

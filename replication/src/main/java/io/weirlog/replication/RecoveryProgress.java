@@ -7,12 +7,12 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// How far the broker is with opening and recovering the partitions that it had when it started.
+/// Tracks the opening and recovery of the partitions that the broker had at startup.
 ///
-/// The rest is estimated from bytes: an hour of recovery is mostly a few large logs. They are asked for only if
-/// it takes longer than [#REPORT_NANOS], for a clean start opens thousands of logs in that time.
+/// The remaining time is estimated from bytes, because a few large logs dominate a long recovery. The total size is
+/// measured only after [#REPORT_NANOS], since a clean start opens thousands of logs in that time.
 final class RecoveryProgress {
-    /// What takes no longer is not worth a word, and further words come no faster.
+    /// The delay before the first progress report, and the minimum interval between reports.
     static final long REPORT_NANOS = 1_000_000_000;
 
     private final LongSupplier nanoTime;
@@ -30,10 +30,10 @@ final class RecoveryProgress {
         this.nanoTime = nanoTime;
     }
 
-    /// One more is to be opened.
+    /// Registers another log to be opened.
     ///
-    /// @return to be told of the bytes of its log once it is open, or of 0 if it cannot be opened. The partition's
-    ///     owner may know of it sooner, so that [#end] comes between
+    /// @return a callback for the log's size in bytes once it is open, or 0 if it cannot be opened. It may be called
+    ///     after [#end], because the partition's owner may get the log first
     synchronized LongConsumer add() {
         if (over) {
             return bytes -> {};
@@ -52,7 +52,7 @@ final class RecoveryProgress {
         endedNanos = nanoTime.getAsLong();
     }
 
-    /// All that the broker started with are open: what is opened from now on is its daily work.
+    /// Marks the end of startup. Logs that are added later are not counted.
     synchronized void end() {
         over = true;
     }
@@ -76,7 +76,7 @@ final class RecoveryProgress {
         return Optional.of(Duration.ofNanos((long) nanos));
     }
 
-    /// Whether it is time to find out how many bytes there are. Says so once.
+    /// Returns true once, when it is time to measure the total size.
     synchronized boolean wantsTotal() {
         if (totalAsked || !isUnderWay() || state().elapsed().toNanos() < REPORT_NANOS) {
             return false;
@@ -94,7 +94,7 @@ final class RecoveryProgress {
         return !over && recovered < partitions;
     }
 
-    /// What there is to tell now; empty if there is nothing, or it is too early.
+    /// Returns the progress to log; empty if no recovery is running or the next report is not due.
     synchronized Optional<RecoveryState> report() {
         var now = nanoTime.getAsLong();
         if (!isUnderWay() || now - reportedNanos < REPORT_NANOS) {

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/// How far a broker is with the partitions that it had when it started.
+/// A broker's progress in opening the partitions that it had at startup.
 ///
 /// @param partitions to be opened, so far as they are known
-/// @param recovered of them
-/// @param recoveredBytes of their logs
+/// @param recovered the number of partitions done so far
+/// @param recoveredBytes the size of their logs
 /// @param left how long the others will take at the speed so far; empty if that cannot be said
 public record RecoveryState(
         int partitions, int recovered, long recoveredBytes, Duration elapsed, Optional<Duration> left) {

@@ -65,20 +65,19 @@ public final class ReplicaAssignments {
                 logs,
                 StreamSession.afterReplicas(replicasTaken++));
         hosted.add(host);
-        // So that whoever waits for it waits for its opening too.
+        // Hand the assignment over first, so that `awaitOpen` also waits for the log to open.
         host.hand(assignment);
         logs.open(host, placement);
     }
 
-    /// Deletes the logs of topics that were deleted while this broker was away. For the time before
-    /// [#quarantineUnexpected].
+    /// Deletes the logs of topics that were deleted while this broker was down. Call it before [#quarantineUnexpected].
     public void deleteLeftOver(Set<TopicId> deleted) {
         if (!deleted.isEmpty()) {
             disposal.leftovers().deleteLeftOver(deleted);
         }
     }
 
-    /// Deletes the logs that are not in `expected` and whose removal the metadata record. For the time before
+    /// Deletes the logs that are not in `expected` and whose removal the metadata record. Call it before
     /// [#quarantineUnexpected].
     public void deleteRemoved(Set<String> expected, Predicate<StoredLogs.Log> isRemoved) {
         disposal.leftovers().deleteRemoved(expected, isRemoved);
@@ -106,7 +105,7 @@ public final class ReplicaAssignments {
 
     /// Waits until these partitions are open and have taken the roles of the assignments so far, or have failed to.
     ///
-    /// @return false if the time was not enough
+    /// @return false on timeout
     public boolean awaitOpen(Collection<TopicPartition> ids, long timeoutMillis) throws InterruptedException {
         try {
             return execution.await(hosted.settled(ids), timeoutMillis);
@@ -115,8 +114,8 @@ public final class ReplicaAssignments {
         }
     }
 
-    /// Stops hosting a topic's partitions and puts their directories aside, for a topic that is not in the metadata
-    /// any more although nobody was seen to delete it (M3).
+    /// Stops hosting a topic's partitions and puts their directories aside. This is for a topic that vanished from the
+    /// metadata without a known deletion (M3).
     public void setAside(TopicId topicId) {
         releaseTopic(topicId, disposal::setAside);
     }

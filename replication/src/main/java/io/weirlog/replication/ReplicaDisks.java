@@ -56,7 +56,7 @@ public final class ReplicaDisks {
     private final HistoryMarks marks;
     private final ReplicaManagerConfig config;
 
-    /// @param hosts all partitions of the broker, at any time
+    /// @param hosts a live view of all hosted partitions
     /// @param allGone called when the last data directory has failed
     ReplicaDisks(
             Storage disks,
@@ -153,7 +153,7 @@ public final class ReplicaDisks {
         return directories.isCordoned(folder);
     }
 
-    /// When each of those that failed in this life of the broker did so, since 1970.
+    /// Returns when each data directory failed during this run of the broker, in epoch milliseconds.
     public Map<Path, Long> directoriesFailedAtMillis() {
         return failures.failedAtMillis();
     }
@@ -168,8 +168,8 @@ public final class ReplicaDisks {
         return tails.all();
     }
 
-    /// Names the page cache that has kept all that this broker wrote until now. While two lives of a broker name
-    /// the same one, the first has lost nothing by being killed. After a failed sync the next life names another.
+    /// Identifies the page cache that has kept all of this broker's writes. If two runs of a broker have the same id,
+    /// killing the first one lost no data. After a failed sync the next run gets a different id.
     ///
     /// @param bootId names the run of the machine's kernel
     public UUID pageCacheId(UUID bootId) {

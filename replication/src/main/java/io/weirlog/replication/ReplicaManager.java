@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 /// The entry point for appends to the replicas on this broker and for reads of them. It also wires and closes the parts
 /// that do the other work: [ReplicaAssignments], [HostedPartitions], [ReplicaDisks] and [ReplicaRepairs].
 public final class ReplicaManager implements AutoCloseable {
-    /// What one partition sends to a follower in one message, unless a single batch is larger.
+    /// The maximum bytes of one partition in a message to a follower, unless a single batch is larger.
     private static final int STREAM_SHARE_BYTES = 256 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
@@ -106,7 +106,7 @@ public final class ReplicaManager implements AutoCloseable {
                 config.dataDirectories().size() == 1 ? ThreadedExecution.HANDING_OVER : ThreadedExecution.SEPARATE);
     }
 
-    /// @param transport to the brokers that lead what this one follows
+    /// @param transport connects to the leaders of the partitions that this broker follows
     /// @param controller grants changes of in-sync sets
     /// @param execution runs all of its work
     /// @throws IOException if a newer version wrote the data directories
@@ -189,12 +189,12 @@ public final class ReplicaManager implements AutoCloseable {
         return repairs;
     }
 
-    /// How far this broker is with the partitions that it had when it started.
+    /// Returns the progress in opening the partitions that this broker had at startup.
     public RecoveryState recovery() {
         return logs.progress().state();
     }
 
-    /// The partitions that this broker had are open: what is opened from now on is its daily work.
+    /// Marks the end of startup, once all partitions that this broker had are open.
     public void recovered() {
         logs.progress().end();
         scrubber.partitionsOpened();
@@ -205,7 +205,7 @@ public final class ReplicaManager implements AutoCloseable {
                 state.elapsed().toMillis());
     }
 
-    /// The streams from brokers that follow what this one leads.
+    /// Returns the streams to the followers of the partitions that this broker leads.
     public FollowerStreams followers() {
         return followers;
     }
@@ -219,13 +219,13 @@ public final class ReplicaManager implements AutoCloseable {
         return scrubber;
     }
 
-    /// What compaction has done, and how things stand.
+    /// Returns the counters and current state of compaction.
     public CleanerStats cleanerStats() {
         return logs.cleanerStats();
     }
 
-    /// Frees what waits for a data directory that is late: appends to partitions that are led elsewhere by now, and
-    /// the credit of streams that other directories share. To be called at each look of its `DiskWatch`.
+    /// Releases work that is stuck on a late disk: appends to partitions that are now led elsewhere, and the credit of
+    /// streams that other directories share. Call it at each check of the directory's `DiskWatch`.
     public void bypass(Path folder) {
         hosted.abandonAppends(folder);
         if (config.dataDirectories().size() > 1) {
@@ -233,27 +233,26 @@ public final class ReplicaManager implements AutoCloseable {
         }
     }
 
-    /// How a partition is doing; empty if this broker does not host it.
+    /// Returns the partition's status; empty if this broker does not host it.
     public Optional<PartitionStatus> status(TopicPartition id) {
         return hosted.find(id).map(PartitionHost::status);
     }
 
-    /// What replication has done.
     public ReplicationStats replicationStats() {
         return stats;
     }
 
-    /// What clients write and read. Whoever serves them counts it here.
+    /// Returns the counters of client writes and reads. The code that serves a request updates them.
     public TopicTraffic traffic() {
         return traffic;
     }
 
-    /// How much each follower's broker may still be sent before it has dealt with what is under way.
+    /// Returns the unused flow-control credit of each follower's stream, in bytes.
     public Map<BrokerId, Long> followerCreditBytes() {
         return followers.creditBytes();
     }
 
-    /// What the partition shows to readers; empty if this broker does not host it.
+    /// Returns the partition's published view; empty if this broker does not host it.
     public Optional<PartitionView> view(TopicPartition id) {
         return hosted.find(id).map(PartitionHost::view);
     }
@@ -317,24 +316,24 @@ public final class ReplicaManager implements AutoCloseable {
                 : CompletableFuture.completedFuture(new DeletionResult.NotLeader());
     }
 
-    /// What the log of a partition knows of its producers, by producer id; empty unless this broker leads it. On the
-    /// owner's thread, or before this returns.
+    /// Returns the partition's producer state, by producer id; empty unless this broker leads it. Completes on the
+    /// owner thread, or before this returns.
     public CompletableFuture<Optional<List<ProducerTable.Entry>>> producers(TopicPartition id) {
         return hosted.find(id)
                 .map(producerLookups::ask)
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
-    /// Whether this broker still led the partition in `epoch` when this was called. Then nobody had begun a later
-    /// epoch, and what was read of the partition before the call was complete. So read first, then ask, and only
-    /// then tell a client what must not be taken back, such as a gap in its sequence or the log's latest offset.
+    /// Confirms that this broker still led the partition in `epoch` at the time of the call. If so, no later epoch had
+    /// begun, and anything read from the partition before the call was up to date. So read first, then confirm, and
+    /// only then give a client a final answer, such as a sequence gap or the latest offset.
     ///
-    /// Costs a message to each in-sync follower and one back; all who ask meanwhile share the next round. Needs no
-    /// controller, which is asked only where followers do not answer.
+    /// It costs one round trip to each in-sync follower; calls that arrive meanwhile share the next round. The
+    /// controller is asked only if the followers cannot give the proof.
     ///
-    /// @param epoch under which it was read
-    /// @return false: another broker leads, or nobody could tell in time. Completes on the owner's thread, or
-    ///     before this returns
+    /// @param epoch the leader epoch in which the caller read the partition
+    /// @return false if another broker leads, or no proof came in time. Completes on the owner thread, or before this
+    ///     returns
     public CompletableFuture<Boolean> confirmLeader(TopicPartition id, LeaderEpoch epoch, Duration timeout) {
         var deadlineNanos = services.clock().nanoTime() + timeout.toNanos();
         return hosted.find(id)
@@ -381,14 +380,14 @@ public final class ReplicaManager implements AutoCloseable {
         return archiveCache;
     }
 
-    /// A reader's wait that can be called off.
+    /// A reader's wait for records. Closing it cancels the wait.
     @FunctionalInterface
     public interface Watch extends AutoCloseable {
         @Override
         void close();
     }
 
-    /// What is sent at most to replicas that are being added; empty if there is no bound.
+    /// Returns the rate limit for replicas that reassignments add; empty if there is none.
     public OptionalLong reassignmentBytesPerSecond() {
         return periodic.moveRate();
     }
@@ -403,7 +402,7 @@ public final class ReplicaManager implements AutoCloseable {
         logs.throttleCleaner(bytesPerSecond);
     }
 
-    /// Refuses new appends, waits for the acknowledgements under way, then closes all logs cleanly.
+    /// Refuses new appends, waits for pending acknowledgements, then closes all logs cleanly.
     @Override
     public void close() {
         if (hosted.isClosing()) {
@@ -441,7 +440,7 @@ public final class ReplicaManager implements AutoCloseable {
         hosted.clear();
     }
 
-    /// Whether [#close] has left all logs as they should be: nothing of them has to be recovered.
+    /// Returns whether [#close] has closed all logs cleanly, so that none needs recovery.
     public boolean closedCleanly() {
         return hosted.isClosing() && !unclean && !logs.disposal().leftUnclean();
     }

@@ -17,13 +17,13 @@ import java.util.OptionalLong;
 /// @param shardInboxAppendsMax appends that may wait for one shard; more are refused as overload
 /// @param sync how logs are brought to stable storage
 /// @param recoveryThreads logs opened or recovered at the same time
-/// @param retentionInterval how often logs are looked through for what is too old or too much
-/// @param watermarkCheckpointInterval how often the high watermarks are noted
-/// @param replicaLagMax `replica.lag.time.max.ms`: who was not caught up for longer leaves the in-sync set
-/// @param closeGrace how long [ReplicaManager#close] waits for acknowledgements under way
+/// @param retentionInterval how often retention by time and size is applied
+/// @param watermarkCheckpointInterval how often the high watermarks are saved
+/// @param replicaLagMax `replica.lag.time.max.ms`: a follower that lags for longer leaves the in-sync set
+/// @param closeGrace how long [ReplicaManager#close] waits for pending acknowledgements
 /// @param cleaner how logs are compacted
-/// @param reassignmentBytesPerSecond what is sent at most to replicas that are being added; empty: no bound
-/// @param room what the disks have room for
+/// @param reassignmentBytesPerSecond the rate limit for replicas that reassignments add; empty if there is none
+/// @param room checks the free space of the disks
 public record ReplicaManagerConfig(
         List<DataDirectory> dataDirectories,
         AbsentDirectories absent,

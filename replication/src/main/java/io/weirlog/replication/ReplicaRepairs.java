@@ -26,7 +26,7 @@ public final class ReplicaRepairs {
         hosted.find(id).ifPresent(host -> host.repairs().reported(range));
     }
 
-    /// Reports the same of the leader's replica, whose batches this broker has relayed. Returns at once.
+    /// Reports possible damage in the leader's replica, whose batches this broker has relayed. Returns at once.
     public void damagedAt(BrokerId leader, LeaderEpoch epoch, TopicPartition id, OffsetRange range) {
         // The leader validates what it reads for a repair.
         var _ = transport.fetch(leader, id, new RepairRequest(range, epoch, false));

@@ -32,7 +32,8 @@ final class ShortLogDetector {
         this.watermarks = watermarks;
     }
 
-    /// Before the log is opened, because opening creates it: the next start would take it for an empty log.
+    /// Detects a missing log. Call it before the opening, which creates the log: the next start would take it for
+    /// empty.
     Optional<ShortLog> ofMissing(Path directory, PartitionAssignment assignment) {
         var saved = watermarks.ofFormerLife(assignment.id(), directory);
         return (saved.isPresent() || directories.wasMissing(directory)) && !storage.exists(directory)

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What clients have written to each topic's partitions here, and read from them, since the broker's start. Whatever
-/// copies a log for the cluster itself is not counted. Thread-safe.
+/// Counts the clients' writes and reads of each partition since the broker's start. The cluster's own copying of logs
+/// is not counted. Thread-safe.
 public final class TopicTraffic {
     private final Map<TopicPartition, Counters> partitions = new ConcurrentHashMap<>();
 

@@ -16,14 +16,14 @@ import org.slf4j.LoggerFactory;
 /// @param batch exactly one batch; owned by the command, closed once it is written or refused
 /// @param offsetCount the number of offsets that it takes, at least 1: one for each record, unless it is imported
 /// @param expectedBaseOffset if present, append only if the log ends there
-/// @param epoch if present, append only in this leader epoch: offsets alone do not tell what lies before
+/// @param epoch if present, append only in this leader epoch, because an offset does not identify the records before it
 /// @param imported whether it keeps the offsets that it had in another log, from `expectedBaseOffset` on
 /// @param deadlineNanos on `ReplicationClock.nanoTime`: when to answer at the latest
-/// @param completion told the result exactly once, on the owner's thread unless its disk hangs: it must not block;
-///     an [AppendProgress] is told more
-/// @param transaction empty if the batch is in none
+/// @param completion receives the result exactly once, on the owner thread unless its disk hangs, and must not block;
+///     an [AppendProgress] is also notified of the write
+/// @param transaction empty if the batch is not transactional
 /// @param startsAnywhere whether a producer that the partition does not know may begin at any sequence, as in Kafka
-/// @param obstacle refuses the batch, unless the log has it already
+/// @param obstacle a reason to refuse the batch, unless the log has it already
 public record AppendCommand(
         ReceivedPayload batch,
         int offsetCount,
@@ -43,7 +43,7 @@ public record AppendCommand(
         Invariant.check(!imported || expectedBaseOffset.isPresent(), "an import to no offset");
     }
 
-    /// One without an obstacle.
+    /// Creates a command without an obstacle.
     public AppendCommand(
             ReceivedPayload batch,
             int offsetCount,
@@ -69,7 +69,7 @@ public record AppendCommand(
                 Optional.empty());
     }
 
-    /// One of a producer, for whichever leader epoch the partition is in.
+    /// Creates an ordinary, non-transactional append that is valid in any leader epoch.
     public AppendCommand(
             ReceivedPayload batch,
             int offsetCount,
@@ -90,7 +90,7 @@ public record AppendCommand(
                 false);
     }
 
-    /// The same, whose transaction is known to be open.
+    /// Returns a copy that skips the transaction check, because its transaction is confirmed to be open.
     AppendCommand confirmed() {
         return new AppendCommand(
                 batch,
@@ -106,7 +106,7 @@ public record AppendCommand(
                 obstacle);
     }
 
-    /// The verdict on this batch, as the next one of `admission`.
+    /// Checks the producer's epoch and sequence as if this batch were the next one in `admission`.
     SequenceCheckResult verdict(ProducerAdmission admission) {
         var verdict = admission.look(batch.buffer());
         return startsAnywhere && verdict instanceof SequenceCheckResult.UnknownProducer
@@ -114,7 +114,7 @@ public record AppendCommand(
                 : verdict;
     }
 
-    /// The same with another completion.
+    /// Returns a copy with another completion.
     AppendCommand answeredThrough(Consumer<AppendResult> other) {
         return new AppendCommand(
                 batch,
@@ -142,7 +142,7 @@ public record AppendCommand(
         }
     }
 
-    /// Tells the result. What the writer's side makes of it must not stop the partition.
+    /// Delivers the result. An exception from the completion is only logged, because it must not stop the partition.
     public void complete(AppendResult result) {
         try {
             completion.accept(result);

@@ -15,16 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The appends of one turn that passed the checks: those to write, in order, and those that are repetitions.
+/// The appends of one turn that passed the checks: new batches in write order, and duplicates.
 ///
-/// @param importing whether the log takes nothing else than imported batches, so that no transaction begins
-/// @param accepted to be written
-/// @param repeated in the log already, or there once the accepted ones are: to be answered like their first coming
+/// @param importing whether the log accepts only imported batches, so that no transaction can begin
+/// @param accepted the batches to write
+/// @param repeated duplicates of batches in the log or in `accepted`, which get the answer of the original
 public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<Repeated> repeated) {
     /// A batch that its producer has sent before.
     ///
-    /// @param first where it lies, if anybody knows
-    /// @param end at or behind its end
+    /// @param first the position of the original, if known
+    /// @param end an offset at or after the end of the original
     public record Repeated(AppendCommand command, Optional<Place> first, Offset end) {
         /// Answers without a comparison.
         public void abandon(AppendResult.Unknown outcome) {
@@ -63,7 +63,7 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
         }
     }
 
-    /// Of a batch in the log.
+    /// The position and timestamp of a batch in the log.
     ///
     /// @param timestampMillis the latest time of its records
     public record Place(Offset baseOffset, long timestampMillis) {}
@@ -72,8 +72,8 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
         this(importing, new ArrayList<>(appends), new ArrayList<>());
     }
 
-    /// Takes an imported batch, which has its place. If the log has it there already, it is a repetition. Otherwise it
-    /// must begin at the log's end.
+    /// Admits an imported batch, whose offsets are fixed. It is a duplicate if the log already has it at those offsets.
+    /// Otherwise it must begin at the log end.
     ///
     /// @param obstacle as in [#admit]
     public void admitImported(
@@ -99,7 +99,7 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
         }
     }
 
-    /// Whether the same one is to be written in this turn.
+    /// Returns whether an identical imported batch was already accepted in this turn.
     private boolean isAccepted(AppendCommand command) {
         return accepted.stream()
                 .anyMatch(other -> other.imported()
@@ -107,10 +107,10 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
                         && other.batch().buffer().equals(command.batch().buffer()));
     }
 
-    /// Takes an append, or refuses what its producer may not send now (P1), and what is not expected here: a repeated
-    /// batch is asked for its first offset, any other for the log's end.
+    /// Admits an append, or refuses it if it fails the producer checks (P1) or its expected offset is wrong. That
+    /// offset must be the log end; a duplicate may also name the offset of its original.
     ///
-    /// @param obstacle why nothing can be written now: what is in the log already is no worse for it
+    /// @param obstacle the reason why nothing can be written now; it does not affect duplicates
     public void admit(AppendCommand command, ProducerAdmission admission, Optional<AppendRefusal> obstacle) {
         var end = admission.endOffset();
         var expected = command.expectedBaseOffset();
@@ -144,7 +144,8 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
         }
     }
 
-    /// Takes a transaction marker, unless it is late or repeated: then it is answered once all is safe that says so.
+    /// Admits a transaction marker. A late or duplicate marker is not written, and is answered once the records before
+    /// it are committed.
     void admit(
             AppendCommand command, MarkerAppend append, ProducerAdmission admission, Optional<AppendRefusal> obstacle) {
         var known = admission.judge(append.marker(), append.epochRises()).or(() -> unneeded(append, admission));

@@ -2,11 +2,12 @@ package io.weirlog.replication.append;
 
 import java.util.function.Consumer;
 
-/// A completion of an [AppendCommand] that wants to know how the append gets on. On the owner's thread; must not block.
+/// A completion of an [AppendCommand] that is also notified of the write. It runs on the owner thread and must not
+/// block.
 public interface AppendProgress extends Consumer<AppendResult> {
-    /// The batch is in the log, and its result comes once it is as safe as was asked for.
+    /// Reports that the batch is in the log. The result follows once its acks are satisfied.
     ///
-    /// @param begunNanos on `ReplicationClock.nanoTime`: when the write began that it was part of
-    /// @param writtenNanos when that was done
+    /// @param begunNanos when the write that included the batch began, on `ReplicationClock.nanoTime`
+    /// @param writtenNanos when that write ended
     void written(long begunNanos, long writtenNanos);
 }

@@ -35,7 +35,7 @@ public sealed interface AppendRefusal {
     /// The producer has no such transaction open, or the partition is not in it: it has ended, or never begun.
     record TransactionNotOpen() implements AppendRefusal {}
 
-    /// Nobody could say in time whether the producer's transaction is open.
+    /// The coordinator did not confirm in time that the producer's transaction is open.
     record TransactionUnconfirmed(String why) implements AppendRefusal {}
 
     /// The writer waits for all in-sync replicas, and there are fewer than `min.insync.replicas`.
@@ -65,7 +65,7 @@ public sealed interface AppendRefusal {
     /// The batch belongs to a transaction and the append names none, or the other way round.
     record Transactional() implements ByBroker {}
 
-    /// The topic is the cluster's own.
+    /// The topic is internal to the cluster.
     record InternalTopic() implements ByBroker {}
 
     /// The metadata have no such partition, or not any more.
@@ -77,6 +77,6 @@ public sealed interface AppendRefusal {
     /// The topics that match `pattern` store as many bytes as their quota allows.
     record QuotaFull(String pattern, long usedBytes, long maxBytes) implements ByBroker {}
 
-    /// The broker failed on the batch, and has logged how.
+    /// The broker hit an unexpected error with the batch, and has logged it.
     record Failed() implements ByBroker {}
 }

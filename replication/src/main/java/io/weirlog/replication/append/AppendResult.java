@@ -5,15 +5,16 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import java.util.Optional;
 
-/// What became of an append. There is no fourth way: a writer always knows whether sending again can double it.
+/// The outcome of an append: in the log, not appended, or unknown. So a writer always knows whether a retry can
+/// duplicate the batch.
 public sealed interface AppendResult {
-    /// It is in the log, as safe as its acks asked for.
+    /// The batch is in the log, and its acks are satisfied.
     sealed interface InLog extends AppendResult {
-        /// The same, with the number of replicas that hold it to the topic's durability.
+        /// Returns a copy with the number of replicas that hold the batch at the topic's durability.
         InLog heldBy(int replicas);
     }
 
-    /// It was appended now.
+    /// This attempt appended the batch.
     ///
     /// @param recordCount of an imported batch, the number of offsets that it takes
     /// @param acknowledgedBy the number of replicas that hold it to the topic's durability; 0 with [Acks#NONE]
@@ -31,9 +32,9 @@ public sealed interface AppendResult {
         }
     }
 
-    /// Its producer has sent it before, and it was appended then.
+    /// The batch is a duplicate of one that its producer appended earlier.
     ///
-    /// @param first where; empty if it is so old that nobody knows any more
+    /// @param first the position of the original; empty if it is too old to be found
     /// @param acknowledgedBy as in [Appended]
     /// @param reused present if other records have its sequence; every port refuses the append then
     /// @param uncertain whether it may be one of the producer's last five batches although `first` is empty
@@ -59,16 +60,16 @@ public sealed interface AppendResult {
     /// A sequence under which the producer has appended other records before.
     record Reused(int sequence, int nextSequence) {}
 
-    /// When a batch that came again was appended.
+    /// The offset, leader epoch and append time of a duplicate's original.
     record First(Offset baseOffset, LeaderEpoch epoch, long appendTimeMillis) {}
 
-    /// It is not in the log and will not be.
+    /// This attempt did not append the batch, and never will.
     record NotAppended(AppendRefusal refusal) implements AppendResult {}
 
-    /// It may be in the log.
+    /// The batch may or may not be in the log.
     record Unknown(UnknownCause cause, String message) implements AppendResult {}
 
-    /// Why nobody can say.
+    /// The reason why the outcome is unknown.
     enum UnknownCause {
         TIMED_OUT,
         STORAGE_FAILED,

@@ -3,22 +3,22 @@ package io.weirlog.replication.append;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// What an append has to do with a transaction of its producer.
+/// The part that an append plays in its producer's transaction: a data batch or a marker.
 public sealed interface InTransaction permits InTransaction.Part, MarkerAppend {
-    /// The batch is a part of one.
+    /// A data batch of a transaction.
     ///
     /// @param gate asked before the batch begins the transaction in its partition
     record Part(Gate gate) implements InTransaction {}
 
-    /// Knows whether a transaction is open. Otherwise a batch that comes after the end of its transaction would begin
-    /// one that nobody ends, and keep all readers of committed records from going on (KIP-890).
+    /// Verifies that a transaction is open. Without this check, a batch that arrives after its transaction has ended
+    /// would begin a hanging transaction, which blocks all readers of committed records (KIP-890).
     @FunctionalInterface
     interface Gate {
         /// Asks whether the batch's transaction is open, and has the partition in it. On the partition's owner thread:
         /// it must not block.
         ///
-        /// @return completes on any thread: empty if it is, or why the batch is not to be appended. After
-        ///     [AppendRefusal.TransactionUnconfirmed] it is asked again, as long as the append has time
+        /// @return completes on any thread: empty if the transaction is open, otherwise the refusal. After
+        ///     [AppendRefusal.TransactionUnconfirmed] the gate is asked again until the append's deadline
         CompletableFuture<Optional<AppendRefusal>> ask();
 
         /// The transactional id that the writer names, if the gate must confirm that it has the batch's producer id.

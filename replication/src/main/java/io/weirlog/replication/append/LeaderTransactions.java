@@ -16,11 +16,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The transactions of producers in a partition that this broker leads: lets their batches and markers in.
+/// Admits transactional batches and markers to a partition that this broker leads.
 ///
-/// A batch that belongs to a transaction that is open here is appended like any other. One that would begin a
-/// transaction waits until its [InTransaction.Gate] has said that the transaction is open (KIP-890), and what its
-/// producer sends after it waits behind it:
+/// A batch whose transaction is already open in this partition is appended like any other. A batch that would begin a
+/// transaction is held until its [InTransaction.Gate] confirms that the transaction is open (KIP-890). The producer's
+/// later batches queue behind it:
 ///
 /// ```
 /// held -> asked -> open: all of that epoch are appended
@@ -46,7 +46,7 @@ public final class LeaderTransactions {
 
     private int held;
 
-    /// An answer holds for the batches of a line that agree in this.
+    /// One answer of the gate covers all batches of a line with the same producer epoch and claim.
     private record Subject(short epoch, Optional<String> claim) {
         static Subject of(AppendCommand command) {
             return new Subject(header(command).producerEpoch(), claimOf(command));
@@ -61,7 +61,7 @@ public final class LeaderTransactions {
         int questions;
         /// Whether the latest answer is still to come.
         boolean asking;
-        /// When it is asked again, if nothing comes.
+        /// When to ask the gate again if no final answer has arrived.
         long againNanos;
         int retries;
         AppendRefusal.TransactionUnconfirmed unsure =
@@ -73,14 +73,14 @@ public final class LeaderTransactions {
     }
 
     /// @param inRole runs a task on the owner's thread if this broker leads in the same epoch still
-    /// @param appends takes what need not wait any more, as if it had just come
+    /// @param appends receives released batches, and treats them as new appends
     public LeaderTransactions(ReplicationClock clock, Executor inRole, Consumer<List<AppendCommand>> appends) {
         this.clock = clock;
         this.inRole = inRole;
         this.appends = appends;
     }
 
-    /// Takes an append that has to do with a transaction.
+    /// Admits, holds or refuses a transactional batch or a marker.
     ///
     /// @param obstacle why nothing can be written now
     public void admit(
@@ -124,7 +124,8 @@ public final class LeaderTransactions {
                 : Optional.empty();
     }
 
-    /// True for the batch of a stranger, and for the first one that a new leader gets in an open transaction.
+    /// Returns true for a batch in an open transaction that names another transactional id than the confirmed one. That
+    /// includes the first such batch that a new leader gets.
     private boolean hasUnconfirmedClaim(AppendCommand command, ProducerAdmission admission) {
         var claim = claimOf(command);
         return claim.isPresent()
@@ -132,8 +133,8 @@ public final class LeaderTransactions {
                 && admission.isInOpenTransaction(command.batch().buffer());
     }
 
-    /// Whether the batch would be the first of its transaction here. That of the next one may come before the marker
-    /// of the one before.
+    /// Returns whether the batch would be the first of its transaction in this partition. It may arrive before the
+    /// previous transaction's marker.
     private static boolean begins(AppendCommand command, ProducerAdmission admission) {
         var batch = command.batch().buffer();
         return !admission.isInOpenTransaction(batch)
@@ -160,8 +161,8 @@ public final class LeaderTransactions {
         }
     }
 
-    /// After a marker: an answer that is on its way may be about the transaction that has ended with it. Where epochs
-    /// rise, a marker has the epoch of the next transaction, and ends nothing in that one.
+    /// Asks the gate again after a marker, because an answer in flight may describe the transaction that the marker
+    /// ended. If each transaction bumps the epoch, a marker carries the next transaction's epoch and does not end it.
     private void askAnew(MarkerAppend marker) {
         var line = lines.get(marker.marker().producerId());
         if (line == null) {
@@ -226,7 +227,7 @@ public final class LeaderTransactions {
         }
     }
 
-    /// All that the line has, which is over then.
+    /// Removes the line and returns its batches.
     private ArrayDeque<AppendCommand> take(Line line) {
         var batches = line.batches;
         line.batches = new ArrayDeque<>();
@@ -239,7 +240,7 @@ public final class LeaderTransactions {
         return lines.isEmpty();
     }
 
-    /// Refuses what has waited too long, and asks again where it is time.
+    /// Refuses batches that are past their deadline, and repeats gate requests that are due.
     public void expire(long nowNanos) {
         for (var line : List.copyOf(lines.values())) {
             var asked = Subject.of(line.batches.getFirst());
@@ -260,7 +261,7 @@ public final class LeaderTransactions {
         }
     }
 
-    /// This broker leads no longer: nothing that waits here was appended.
+    /// Refuses all held batches when the leadership ends. None of them was appended.
     public void end(AppendRefusal refusal) {
         for (var line : List.copyOf(lines.values())) {
             take(line).forEach(command -> command.refuse(refusal));

@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction marker on its way into a partition: an append like any other, which waits for all in-sync replicas.
-/// One that is not to be written is answered once all is committed that says so.
+/// The append of a transaction marker, which waits for all in-sync replicas. A marker that need not be written is
+/// answered once the records that show this are committed.
 public final class MarkerAppend implements InTransaction, Consumer<AppendResult> {
     private final TransactionMarker marker;
     private final boolean epochRises;
     private final CompletableFuture<MarkerAppendResult> outcome = new CompletableFuture<>();
-    /// Why it is not to be written. On the owner's thread.
+    /// The reason why the marker is not written, if any. Used on the owner thread.
     private @Nullable MarkerResult known;
 
     /// @param epochRises see [io.weirlog.log.ProducerAdmission#judge(TransactionMarker, boolean)]

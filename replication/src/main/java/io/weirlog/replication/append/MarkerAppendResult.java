@@ -8,7 +8,7 @@ public sealed interface MarkerAppendResult {
 
     record AlreadyWritten() implements MarkerAppendResult {}
 
-    /// The producer is further than the marker: it changes nothing any more.
+    /// The producer's epoch has moved past the marker, so the marker has no effect.
     record Late(short currentEpoch) implements MarkerAppendResult {}
 
     /// A later transaction of the producer has ended here, so that this one has, too.
@@ -17,9 +17,9 @@ public sealed interface MarkerAppendResult {
     /// Another broker leads the partition, or none.
     record NotLeader() implements MarkerAppendResult {}
 
-    /// It may be written: ask again.
+    /// The marker may or may not be written. The caller should retry.
     record Unknown() implements MarkerAppendResult {}
 
-    /// It is not written, and may be a little later.
+    /// The marker was not written. A later retry may succeed.
     record Failed(String why) implements MarkerAppendResult {}
 }

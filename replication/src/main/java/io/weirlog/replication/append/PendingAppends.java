@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Appends that are written and wait to count, in log order. Used by the partition's owner only.
+/// Holds written appends in log order until they can be acknowledged. Only the partition's owner uses it.
 public final class PendingAppends {
     private final ArrayDeque<Pending> queue = new ArrayDeque<>();
     private final int appendsMax;
     private long nearestDeadlineNanos = Long.MAX_VALUE;
 
     /// @param command answered when the safe end reaches `end`
-    /// @param success what it is then told, but for who holds it
+    /// @param success the result to deliver then, still without the number of replicas
     public record Pending(AppendCommand command, Offset end, AppendResult.InLog success) {}
 
     public PendingAppends(int appendsMax) {
@@ -28,7 +28,7 @@ public final class PendingAppends {
         return queue.isEmpty();
     }
 
-    /// Ends come in ascending order, as the log hands them out; only that of a repeated batch may lie further back.
+    /// Inserts in order of end offset. Ends arrive in ascending order, except those of duplicates.
     public void add(Pending pending) {
         if (queue.isEmpty() || pending.command.deadlineNanos() - nearestDeadlineNanos < 0) {
             nearestDeadlineNanos = pending.command.deadlineNanos();
@@ -45,7 +45,7 @@ public final class PendingAppends {
         queue.addAll(later);
     }
 
-    /// Answers everything that ends at or before `safeEnd`, which so many replicas hold.
+    /// Acknowledges all appends that end at or before `safeEnd`, as held by `holders` replicas.
     public void completeUpTo(Offset safeEnd, int holders) {
         for (var first = queue.peek(); first != null && !first.end.isAfter(safeEnd); first = queue.peek()) {
             queue.remove();
@@ -53,7 +53,7 @@ public final class PendingAppends {
         }
     }
 
-    /// Answers what waited too long. The records stay in the log and may well count later.
+    /// Times out appends that are past their deadline. Their records stay in the log and may still be committed.
     public void expire(long nowNanos) {
         if (queue.isEmpty() || nearestDeadlineNanos - nowNanos > 0) {
             return;
@@ -78,7 +78,7 @@ public final class PendingAppends {
         }
     }
 
-    /// Answers everything with what `result` makes of it.
+    /// Completes all pending appends with the outcome that `result` returns for each.
     public void drain(Function<Pending, AppendResult> result) {
         for (var first = queue.poll(); first != null; first = queue.poll()) {
             first.command.complete(result.apply(first));

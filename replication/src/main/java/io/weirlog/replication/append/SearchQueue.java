@@ -11,7 +11,7 @@ public final class SearchQueue {
     static final int WAITING_MAX = 10_000;
     /// Waiting batches hold memory that all appends of the broker share. A larger batch waits alone.
     private static final long WAITING_BYTES_MAX = 8 << 20;
-    /// Searches get one part in so many of the owner's time.
+    /// Searches get at most one fifth of the owner's time.
     private static final int TIME_PARTS = 5;
     /// A few searches may use the share of this period at once.
     private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();

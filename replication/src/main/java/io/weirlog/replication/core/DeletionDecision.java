@@ -5,20 +5,22 @@ import java.util.Optional;
 
 /// A leader's decision on a request to delete the records before an offset.
 public sealed interface DeletionDecision {
-    /// They may go: the log is to begin at `start`, durably, and then [LeaderEvent.LogStartMoved] tells the followers.
+    /// The records may be deleted. The host durably moves the log start to `start`, then reports
+    /// [LeaderEvent.LogStartMoved], which notifies the followers.
     record Delete(Offset start) implements DeletionDecision {}
 
-    /// They are gone: the log begins at `start` already.
+    /// The records are already deleted: the log begins at `start`.
     record AlreadyGone(Offset start) implements DeletionDecision {}
 
-    /// What is not below the high watermark may still be truncated, and is not to be deleted by offset.
+    /// The offset is beyond the high watermark. Records there may still be truncated, so they cannot be deleted.
     record BeyondHighWatermark(Offset start, Offset highWatermark) implements DeletionDecision {}
 
     /// A new leader does not know yet how far its predecessor's watermark was.
     record EndUnknown() implements DeletionDecision {}
 
-    /// @param epochStart where the leader's epoch began: what its predecessors had acknowledged lies before it
-    /// @param before empty: all that readers can see
+    /// @param epochStart the first offset of the leader's epoch; all records that earlier leaders acknowledged lie
+    ///     before it
+    /// @param before the requested log start; empty means the high watermark
     static DeletionDecision of(LogOutline log, Offset epochStart, Offset highWatermark, Optional<Offset> before) {
         var current = log.partitionStart();
         var start = before.orElse(highWatermark);

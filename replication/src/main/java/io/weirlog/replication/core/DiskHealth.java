@@ -59,7 +59,7 @@ public final class DiskHealth {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /// @param waitMillis of the oldest operation in flight; 0 if there is none
+    /// @param waitMillis the age of the oldest operation in flight; 0 if there is none
     public Result step(long nowMillis, long waitMillis) {
         if (nowMillis - periodMillis >= HOLD_TIMEOUTS * timeoutMillis) {
             periodMillis = nowMillis;

@@ -4,8 +4,8 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import java.util.Optional;
 
-/// How a leader answers a follower that wants to follow: whether the follower's log is a prefix of its own, and if not,
-/// from where to look (R5).
+/// The leader's answer when a follower opens a session: whether the follower's log is a prefix of the leader's, and if
+/// not, where to truncate or start over (R5).
 ///
 /// | follower's log | answer |
 /// |---|---|
@@ -52,8 +52,8 @@ sealed interface DivergenceCheck {
         if (leader.earliestEpoch()
                 .map(earliest -> earliest.isAfter(lastEpoch.get()))
                 .orElse(true)) {
-            // There is nothing to vouch for in a log that ends at 0. Each partition that its last leader has never
-            // written to would be made anew, and all of a broker's at once.
+            // A log that ends at 0 has no records that could diverge. Starting over would recreate every partition that
+            // its last leader never wrote to, and all of a broker's at once.
             return logEnd.equals(Offset.ZERO) ? new Prefix() : new StartOver(first);
         }
         var dropped = leader.droppedDeletesEnd();
@@ -67,7 +67,8 @@ sealed interface DivergenceCheck {
                 : new Diverged(end.epoch(), end.endOffset());
     }
 
-    /// Records that were deleted within a batch, at the follower or here, may have left its end within one.
+    /// Checks a follower without records. A deletion in the middle of a batch, on either replica, may have left the
+    /// follower's log end inside one of the leader's batches.
     private static DivergenceCheck ofEmpty(LogOutline leader, Offset first, Offset logEnd) {
         if (logEnd.isAfter(leader.end())) {
             return new StartOver(first);

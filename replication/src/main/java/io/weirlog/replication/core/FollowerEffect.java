@@ -5,14 +5,14 @@ import io.weirlog.log.ProducerTable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What the host of a follower has to do, in the order of the list.
+/// An action that the host of a follower must perform. Effects run in list order.
 public sealed interface FollowerEffect {
     record Send(FollowerMessage message) implements FollowerEffect {}
 
-    /// Take off everything from there on, durably; answered by [FollowerEvent.LogCut].
+    /// Durably truncate the log to `end`; answered by [FollowerEvent.LogCut].
     record CutLog(Offset end) implements FollowerEffect {}
 
-    /// Drop the whole log and go on there, durably; answered by [FollowerEvent.LogCut].
+    /// Durably discard the whole log and restart it at `start`; answered by [FollowerEvent.LogCut].
     record StartLogAt(Offset start) implements FollowerEffect {}
 
     /// Give the empty log these producers, durably; answered by `done`.
@@ -30,9 +30,9 @@ public sealed interface FollowerEffect {
     /// Bring the log to stable storage; answered by [FollowerEvent.Synced].
     record SyncLog() implements FollowerEffect {}
 
-    /// Publish it, and keep it for the next start.
+    /// Publish the high watermark, and keep it for the next start.
     record AnnounceHighWatermark(Offset highWatermark) implements FollowerEffect {}
 
-    /// Let the log begin there: the leader's does.
+    /// Advance the log start offset to `start`, following the leader's.
     record DeleteRecordsBefore(Offset start) implements FollowerEffect {}
 }

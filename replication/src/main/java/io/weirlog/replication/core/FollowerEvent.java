@@ -3,7 +3,7 @@ package io.weirlog.replication.core;
 import io.weirlog.common.LeaderEpoch;
 import java.util.Optional;
 
-/// What happens to a partition that this broker follows.
+/// An input to the state machine of a follower.
 public sealed interface FollowerEvent {
     /// There is a stream to the leader's broker.
     record Connected() implements FollowerEvent {}
@@ -12,16 +12,16 @@ public sealed interface FollowerEvent {
 
     record Received(LeaderMessage message) implements FollowerEvent {}
 
-    /// What the metadata say in this leader epoch, at the beginning and after each change.
+    /// The replica's metadata, delivered when the role begins and after each change within the leader epoch.
     ///
     /// @param complete whether this replica is in sync or eligible
-    /// @param compacted whether the topic is
+    /// @param compacted whether the topic is compacted
     /// @param losslessSince the leader has all committed records of this and later epochs; empty if that is unknown
     /// @param lossAllowed whether the topic allows unclean elections, and this replica is not in sync
     record Assigned(boolean complete, boolean compacted, Optional<LeaderEpoch> losslessSince, boolean lossAllowed)
             implements FollowerEvent {}
 
-    /// The disk has no room for batches, as long as this follower lasts. It only asks where the leader's log starts.
+    /// The disk has no room for batches. Until its role ends, the follower only asks for the leader's log start.
     record OutOfRoom() implements FollowerEvent {}
 
     /// The log was cut or started over, as asked.

@@ -5,14 +5,14 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import java.util.Optional;
 
-/// What a follower says to the leader of one partition. The stream puts the topic id and the partition around it.
+/// A message from a follower to the leader of one partition. The stream adds the topic id and the partition.
 public sealed interface FollowerMessage {
     StreamSession session();
 
     /// Asks to follow from where the follower's log ends.
     ///
-    /// @param leaderEpoch the leader has to be in exactly this one (R6)
-    /// @param brokerEpoch of the follower's registration: what it acknowledges counts for that life only (KIP-903)
+    /// @param leaderEpoch must equal the leader's current epoch (R6)
+    /// @param brokerEpoch the follower's broker epoch; its acknowledgements count only for that registration (KIP-903)
     /// @param lastEpoch of the follower's log; empty if it knows none
     /// @param droppedDeletesEnd see [LogOutline#droppedDeletesEnd]; beyond the log's end while it is being copied
     /// @param answersProbes whether the follower's version knows [LeaderMessage.Probe]
@@ -25,7 +25,7 @@ public sealed interface FollowerMessage {
             Offset droppedDeletesEnd,
             boolean answersProbes)
             implements FollowerMessage {
-        /// Of a follower of this version.
+        /// Creates the message of a follower that answers probes, as this version does.
         public Open(
                 StreamSession session,
                 LeaderEpoch leaderEpoch,
@@ -43,6 +43,6 @@ public sealed interface FollowerMessage {
     /// The follower still follows in the epoch of its session: the answer to [LeaderMessage.Probe].
     record StillFollows(StreamSession session, long number) implements FollowerMessage {}
 
-    /// The follower wants no more of this partition.
+    /// Ends the follower's session for this partition.
     record Close(StreamSession session) implements FollowerMessage {}
 }

@@ -42,19 +42,19 @@ import java.util.List;
 /// any           Received: of another session     none
 /// ```
 ///
-/// The watermark is the leader's, as far as the own log goes. It is taken over only once divergence has been dealt with
-/// (R6, KAFKA-14704): below it logs agree, and before that they need not.
+/// The follower's high watermark is the leader's, capped at the follower's log end. The follower adopts it only after
+/// divergence is resolved (R6, KAFKA-14704), because until then the logs may differ below it.
 ///
-/// Truncation goes by epochs, never by the watermark (R5): the follower cuts to where the leader's epoch ends, or its
-/// own largest epoch that is not after it, whichever is less, and asks again.
+/// Truncation uses leader epochs, never the watermark (R5). The leader names an epoch and its end offset. The follower
+/// truncates to that offset, or to the end of its own latest epoch up to that one if this is lower, and opens again.
 public class FollowerPartition {
-    /// What stays the same while a follower follows.
+    /// The settings that are fixed for the lifetime of the role.
     ///
     /// @param retryMillis how long to wait after a refusal
     public record Options(LeaderEpoch leaderEpoch, BrokerEpoch brokerEpoch, Durability durability, long retryMillis) {}
 
     private static final long SILENCE_MILLIS_MAX = 5_000;
-    /// Twice as long each time: up to 80 s.
+    /// The silence timeout doubles with each unanswered `Open`, up to 80 s.
     private static final int DOUBLINGS_MAX = 4;
 
     private enum State {
@@ -79,14 +79,14 @@ public class FollowerPartition {
     private Offset acknowledged;
     private long nowMillis;
     private long waitingSinceMillis;
-    /// When the leader last said something of this partition, or was last reminded of it.
+    /// When the leader last sent a message for this partition, or the follower last opened or repeated its `Ack`.
     private long heardMillis;
-    /// In a row. On a slow stream the answer comes behind all that was sent before it, and belongs to a session
-    /// that is over if the follower has asked again meanwhile.
+    /// The number of consecutive `Open` messages without an answer, for the backoff. On a slow stream the answer queues
+    /// behind earlier messages, and is stale if the follower has opened again meanwhile.
     private int unansweredOpenings;
 
     /// @param knownHighWatermark of the former role, or from the checkpoint
-    /// @param lastSession of all that this broker has opened for the partition
+    /// @param lastSession the newest session that this broker has opened for the partition
     public FollowerPartition(
             Options options, LogOutline log, Offset knownHighWatermark, StreamSession lastSession, long nowMillis) {
         this.options = options;
@@ -113,8 +113,8 @@ public class FollowerPartition {
         return state == State.FOLLOWING;
     }
 
-    /// For how long after the last tick further ticks would do nothing but tell the time, unless another event
-    /// comes. All but the last of them may be left out.
+    /// Returns for how long after the last tick further ticks only advance the clock, unless another event arrives. The
+    /// host may skip all of those ticks but the last.
     public long restMillis() {
         return isFollowing() && !copy.needsTicks() ? Math.max(0, heardMillis + silenceMillisMax() - nowMillis) : 0;
     }
@@ -162,7 +162,8 @@ public class FollowerPartition {
         }
     }
 
-    /// KAFKA-13207: what was meant for an earlier attempt must not touch the log.
+    /// Returns whether the message belongs to the current session. Stale messages must not change the log
+    /// (KAFKA-13207).
     boolean owns(LeaderMessage message) {
         return message.session().equals(session) && state != State.DISCONNECTED && state != State.KEEPING;
     }
@@ -186,7 +187,7 @@ public class FollowerPartition {
             when state == State.FOLLOWING ->
                 effects.add(new FollowerEffect.Send(new FollowerMessage.StillFollows(owned, number)));
             case LeaderMessage.Refused refused -> pause();
-            // In any other state the leader has no reason to say that: it is told that this attempt is over.
+            // These answers are invalid in any other state, so close the session.
             case LeaderMessage.Accepted accepted -> giveUp(effects);
             case LeaderMessage.Diverged diverged -> giveUp(effects);
             case LeaderMessage.StartOver startOver -> giveUp(effects);
@@ -275,7 +276,8 @@ public class FollowerPartition {
         effects.add(new FollowerEffect.ReportLeaderLacks(lackedFrom));
     }
 
-    /// R5. If the own log lacks the epoch, the answer is that of a lower one, and the leader has to be asked about it.
+    /// Returns the offset to truncate to (R5). If this log lacks the leader's epoch, it uses the end of an earlier
+    /// epoch, which the next `Open` checks with the leader.
     Offset cutFor(LeaderMessage.Diverged diverged) {
         return earlier(diverged.end(), log.endOfEpoch(diverged.epoch()).endOffset());
     }
@@ -290,7 +292,7 @@ public class FollowerPartition {
         }
     }
 
-    /// KAFKA-9491: after a start over the log's start is the least that makes sense.
+    /// Clamps the watermark to the log. After a start over it must not stay below the log start (KAFKA-9491).
     Offset watermarkAfterCut() {
         return highWatermark.isBefore(log.start()) ? log.start() : earlier(highWatermark, log.end());
     }
@@ -304,7 +306,8 @@ public class FollowerPartition {
         effects.add(new FollowerEffect.Append(message.batches()));
     }
 
-    /// The log checks the bytes; that no batch is of a later epoch than the leader's only its follower knows.
+    /// Checks that offsets ascend from the log end and that no batch has a later epoch than the leader's. The log
+    /// validates the bytes, but does not know the leader's epoch.
     private boolean continuesLog(ByteBuffer batches) {
         var rest = batches.duplicate();
         try {
@@ -351,7 +354,7 @@ public class FollowerPartition {
         }
     }
 
-    /// R6.
+    /// Returns whether divergence is resolved, so that the leader's watermark may be adopted (R6).
     boolean mayAdopt() {
         return state == State.FOLLOWING;
     }
@@ -390,8 +393,8 @@ public class FollowerPartition {
         }
     }
 
-    /// The stream lives for other partitions too, so its silence does not tell. A leader that does not know the
-    /// session any more refuses the acknowledgement.
+    /// Checks that the session still exists. Other partitions share the stream, so a live stream does not prove that. A
+    /// leader that no longer knows the session refuses the repeated acknowledgement.
     private void onSilence(List<FollowerEffect> effects) {
         heardMillis = nowMillis;
         if (state == State.FOLLOWING) {

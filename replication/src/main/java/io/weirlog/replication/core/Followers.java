@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Who follows a leader, from where, and how far each has acknowledged its log.
+/// Tracks a leader's followers: their sessions and the offsets that they have acknowledged.
 ///
-/// What a follower says counts only for the life in which its broker is registered, as this leader knows.
+/// A follower's acknowledgements count only if its broker epoch matches the registration in this leader's metadata.
 class Followers {
     private final BrokerId self;
     private final InSyncSet inSync;
@@ -33,7 +33,7 @@ class Followers {
                 .forEach(replica -> followers.put(replica, new ReplicaProgress(log.end(), nowMillis)));
     }
 
-    /// All that there are, as they are at any time.
+    /// Returns a live, read-only view of all followers.
     Map<BrokerId, ReplicaProgress> all() {
         return Collections.unmodifiableMap(followers);
     }
@@ -50,7 +50,7 @@ class Followers {
         followers.values().forEach(progress -> progress.tick(log.end(), now));
     }
 
-    /// Since a follower had acknowledged everything, as of the last tick.
+    /// Returns the time since the follower was last caught up, as of the last tick.
     long lagMillis(ReplicaProgress progress) {
         return progress.lagMillis(nowMillis);
     }
@@ -69,9 +69,9 @@ class Followers {
 
     // Openings.
 
-    /// Answers an opening; true if the follower follows from now on.
+    /// Answers an `Open`, and returns whether the follower was accepted.
     ///
-    /// @param leader how far the leader is
+    /// @param leader the leader's high watermark and log start
     boolean opened(
             BrokerId follower, FollowerMessage.Open open, LeaderMessage.Progress leader, List<LeaderEffect> effects) {
         var refusal = refusal(follower, open);
@@ -103,7 +103,8 @@ class Followers {
         };
     }
 
-    /// A follower gets them at each opening until it has a record, so no crash leaves it without them.
+    /// Returns the producer state for a follower without records. It is sent after every `Open` until the follower has
+    /// a record, so a crash cannot leave the follower without it.
     private Optional<List<ProducerTable.Entry>> producersFor(FollowerMessage.Open open) {
         return open.lastEpoch().isEmpty() ? log.producersAt(open.logEnd()) : Optional.empty();
     }
@@ -146,7 +147,7 @@ class Followers {
 
     // Acknowledgements.
 
-    /// Notes how far a follower's log is safe; false if that is refused.
+    /// Records a follower's acknowledgement. Returns false if it is refused.
     boolean acknowledged(BrokerId follower, FollowerMessage.Ack ack, List<LeaderEffect> effects) {
         var progress = followers.get(follower);
         if (progress == null || !progress.followingSession().equals(Optional.of(ack.session()))) {
@@ -164,14 +165,16 @@ class Followers {
         return true;
     }
 
-    /// What counts of a replica's acknowledgements; empty if none does in this epoch.
+    /// Returns the replica's acknowledged end; empty if it has none in this leader epoch and its registered broker
+    /// epoch.
     Optional<Offset> acknowledgedEnd(BrokerId replica) {
         var progress = followers.get(replica);
         return progress == null || !isRegisteredLife(replica, progress) ? Optional.empty() : progress.acknowledgedEnd();
     }
 
-    /// A broker that has registered anew may have left the in-sync set by that, before this leader hears of either.
-    /// Then what it says in its new life must not count for the set that this leader knows (R10).
+    /// Returns whether the follower's broker epoch is the one in the metadata. Registering again may remove a broker
+    /// from the in-sync set before this leader learns of it. The new incarnation's acknowledgements must not count for
+    /// the outdated set (R10).
     boolean isRegisteredLife(BrokerId replica, ReplicaProgress progress) {
         return registeredEpoch(replica).equals(progress.brokerEpoch());
     }
@@ -180,7 +183,7 @@ class Followers {
         return inSync.metadata().epochOf(replica);
     }
 
-    /// Whether a follower may say that it still follows.
+    /// Returns whether the follower is following in this session, under its registered broker epoch.
     boolean follows(BrokerId follower, StreamSession session) {
         return find(follower)
                 .filter(progress -> progress.followingSession().equals(Optional.of(session))
@@ -188,7 +191,7 @@ class Followers {
                 .isPresent();
     }
 
-    /// Whether somebody follows who has not acknowledged everything.
+    /// Returns whether a follower with an open session has not acknowledged the log end.
     boolean areBehind() {
         var end = log.end();
         for (var progress : followers.values()) {
@@ -199,7 +202,7 @@ class Followers {
         return false;
     }
 
-    /// Whether all follow and have acknowledged everything: then time does not count against any of them.
+    /// Returns whether every follower has an open session and has acknowledged the log end, so that none accrues lag.
     boolean haveEverything() {
         return !areBehind()
                 && followers.values().stream()
@@ -215,7 +218,7 @@ class Followers {
                 .orElse(log.end());
     }
 
-    // News.
+    // Notifications.
 
     void tell(LeaderMessage.Progress leader, List<LeaderEffect> effects) {
         followers.forEach((follower, progress) -> progress.followingSession()
@@ -239,7 +242,7 @@ class Followers {
         }
     }
 
-    /// The leader leads no more.
+    /// Ends all sessions with `NOT_LEADER`, because the leader's role has ended.
     void end(List<LeaderEffect> effects) {
         followers.forEach((follower, progress) -> progress.followingSession().ifPresent(session -> {
             stopSending(follower, effects);

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Which replicas a leader wants in its in-sync set: those in it that keep up, and those that may join (R8).
+/// Chooses the in-sync set that a leader wants: the members that keep up, and the replicas that may join (R8).
 class InSyncRules {
-    /// One and a half ticks. Whatever happens between two ticks counts as of the earlier one, so a follower seems
-    /// to lag by a whole tick, which is a little over 500 ms, whenever a tick finds a record on its way to it.
+    /// The lowest lag limit: one and a half ticks. Events between two ticks get the time of the earlier one. So
+    /// whenever a record is in flight at a tick, its follower seems to lag by a whole tick, a little over 500 ms.
     private static final long LAG_MILLIS_MAX_LEAST = 750;
 
     private final InSyncSet inSync;
@@ -37,7 +37,7 @@ class InSyncRules {
         return wanted;
     }
 
-    /// The replica as a member of the set that this leader wants; empty if it is not to be one.
+    /// Returns the replica as a member of the wanted set; empty if it should not be in sync.
     private Optional<Member> member(BrokerId replica, Offset highWatermark) {
         var progress = followers.find(replica);
         if (inSync.metadata().inSync().contains(replica)) {
@@ -51,8 +51,8 @@ class InSyncRules {
                 .map(epoch -> new Member(replica, epoch));
     }
 
-    /// R8. Whoever would have to leave at once does not join: while the watermark is frozen, one that hangs still
-    /// has everything below it, and would come and go without end.
+    /// Returns whether the replica may join (R8). It must also be within the lag limit: while the watermark stands
+    /// still, a hung follower has every record below it, and would otherwise join and leave endlessly.
     boolean mayJoin(BrokerId replica, ReplicaProgress progress, Offset highWatermark) {
         return isEligible(replica, progress) && hasCaughtUp(progress, highWatermark) && keepsUp(progress);
     }
@@ -61,7 +61,7 @@ class InSyncRules {
         return followers.lagMillis(progress) <= lagMillisMax;
     }
 
-    /// The life that acknowledges must be the one that is registered, and in service (KIP-903).
+    /// Requires an open session under the registered broker epoch, and a broker that is in service (KIP-903).
     boolean isEligible(BrokerId replica, ReplicaProgress progress) {
         return progress.followingSession().isPresent()
                 && isInService(replica)
@@ -72,8 +72,8 @@ class InSyncRules {
         return inSync.metadata().standing(replica).filter(Standing::mayJoin).isPresent();
     }
 
-    /// The watermark alone would not do: a new leader's may be older than what was acknowledged before it
-    /// (KAFKA-7128).
+    /// Requires the start of the epoch as well as the watermark, because a new leader's watermark may be below records
+    /// that the previous leader acknowledged (KAFKA-7128).
     boolean hasCaughtUp(ReplicaProgress progress, Offset highWatermark) {
         return progress.acknowledgedEnd()
                 .filter(end -> !end.isBefore(highWatermark) && !end.isBefore(epochStart))

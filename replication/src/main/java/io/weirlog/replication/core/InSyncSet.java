@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A leader's knowledge of its in-sync set: what the metadata say, and the one change that may be under way.
+/// A leader's view of its in-sync set: the committed set from the metadata, and at most one pending change.
 ///
 /// ```
 /// state      event                           next       done
@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// any        metadata of a later change      settled    the set is the one that they say
 /// ```
 ///
-/// As long as a change is under way, the maximal set counts (R7): the controller may already have made its leader
-/// one that is in either. That holds for a granted change too: before it, `min.insync.replicas` may have risen, and
-/// then a replica that left the set can still be elected. Only the metadata tell, in order.
+/// While a change is pending, the watermark uses the maximal set, the union of the old and the new one (R7), because
+/// the controller may elect a member of either. This also holds after the change is granted: `min.insync.replicas` may
+/// have risen before it, and then a removed replica can still be elected. Only the metadata deliver both changes in
+/// order.
 class InSyncSet {
     private enum State {
         ASKED,
@@ -51,7 +52,7 @@ class InSyncSet {
                 "R9: the set of epoch %s goes on in epoch %s",
                 former.metadata.leaderEpoch(),
                 metadata.leaderEpoch());
-        // A late answer to a former proposal must not be taken for that to a new one.
+        // Continue the numbering, so that a late answer to an old proposal cannot match a new one.
         proposals = former.proposals;
         var left = former.pending;
         if (left != null && left.proposal().partitionEpoch() == metadata.partitionEpoch()) {
@@ -71,7 +72,7 @@ class InSyncSet {
         return metadata.inSync().size() < metadata.inSyncMin();
     }
 
-    /// Whoever is in sync, or is if the pending change holds.
+    /// Returns the union of the committed set and the pending proposal.
     List<BrokerId> maximal() {
         if (pending == null) {
             return metadata.inSync();
@@ -83,14 +84,15 @@ class InSyncSet {
         return result;
     }
 
-    /// What the change that is under way asks for.
+    /// Returns the replicas of the pending proposal, if there is one.
     Optional<List<BrokerId>> wanted() {
         return pending == null
                 ? Optional.empty()
                 : Optional.of(pending.proposal().ids());
     }
 
-    /// The proposal of this set, unless it is the one there is, or one is under way.
+    /// Starts a proposal of this set. Returns empty if the set is already committed, another proposal is pending, or
+    /// one was just refused.
     Optional<IsrProposal> propose(List<Member> wanted) {
         if (pending != null || refused || isCommitted(wanted)) {
             return Optional.empty();
@@ -100,9 +102,9 @@ class InSyncSet {
         return Optional.of(proposal);
     }
 
-    /// Asked for each partition at each tick, and nearly always so: hence without a set.
+    /// Compares without allocating a set, because it runs for each partition at each tick and is nearly always true.
     ///
-    /// @param wanted different replicas
+    /// @param wanted must have no duplicates
     private boolean isCommitted(List<Member> wanted) {
         var committed = metadata.inSync();
         if (wanted.size() != committed.size()) {
@@ -130,7 +132,7 @@ class InSyncSet {
         return members.size() == metadata.inSync().size() ? Optional.of(proposal(members)) : Optional.empty();
     }
 
-    /// At each tick: what is to be asked again, as it was (R9).
+    /// Called at each tick. Returns the proposal whose outcome is unknown, to be sent again unchanged (R9).
     Optional<IsrProposal> repeat() {
         refused = false;
         if (pending == null || pending.state() != State.TO_REPEAT) {
@@ -140,7 +142,7 @@ class InSyncSet {
         return Optional.of(pending.proposal());
     }
 
-    /// False if the news are no news.
+    /// Adopts new metadata. Returns false, and ignores them, if their partition epoch is older than the known one.
     boolean adopt(PartitionMetadata changed) {
         Invariant.check(
                 changed.leaderEpoch().equals(metadata.leaderEpoch()),
@@ -170,7 +172,7 @@ class InSyncSet {
         if (!isPending(number) || pending == null) {
             return;
         }
-        // Metadata that have overtaken the answer have settled it.
+        // The proposal is settled if the metadata with the change arrived before this answer.
         pending = partitionEpoch > metadata.partitionEpoch() ? new Pending(pending.proposal(), State.GRANTED) : null;
     }
 

@@ -5,12 +5,12 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import java.util.List;
 
-/// The in-sync set that a leader asks the controller for, if nothing has come between.
+/// A leader's request to the controller for a new in-sync set, conditional on the leader and partition epochs.
 ///
-/// @param number tells this leader's proposals apart. The same number again is the same proposal again: it has to reach
-///     the controller under the same request id, so that all its copies get one answer (R9)
+/// @param number identifies the proposal within this leader. A retry has the same number, and must reach the controller
+///     under the same request id so that all copies get the same answer (R9)
 public record IsrProposal(long number, LeaderEpoch leaderEpoch, long partitionEpoch, List<Member> inSync) {
-    /// @param epoch of the registration under which the replica has acknowledged
+    /// @param epoch the broker epoch under which the replica has acknowledged
     public record Member(BrokerId id, BrokerEpoch epoch) {}
 
     public IsrProposal {

@@ -2,7 +2,7 @@ package io.weirlog.replication.core;
 
 import io.weirlog.common.BrokerId;
 
-/// What happens to a partition that this broker leads.
+/// An input to the state machine of a leader.
 public sealed interface LeaderEvent {
     /// Batches were written to the log.
     record Appended() implements LeaderEvent {}
@@ -10,7 +10,7 @@ public sealed interface LeaderEvent {
     /// The log was synced.
     record Synced() implements LeaderEvent {}
 
-    /// The log begins later now.
+    /// The log start offset has advanced.
     record LogStartMoved() implements LeaderEvent {}
 
     record FollowerOpened(BrokerId follower, FollowerMessage.Open open) implements LeaderEvent {}
@@ -29,7 +29,7 @@ public sealed interface LeaderEvent {
     /// The metadata have changed within this leader epoch.
     record MetadataChanged(PartitionMetadata metadata) implements LeaderEvent {}
 
-    /// What became of a proposal of an in-sync set.
+    /// The outcome of a proposal to change the in-sync set.
     sealed interface ProposalAnswered extends LeaderEvent {}
 
     /// The controller has granted a proposal.
@@ -40,12 +40,12 @@ public sealed interface LeaderEvent {
     /// @param overtaken whether the partition has changed since, so that the metadata are about to say how
     record IsrRefused(long number, boolean overtaken) implements ProposalAnswered {}
 
-    /// Nobody can say whether a proposal has reached the controller.
+    /// It is unknown whether the proposal reached the controller.
     record IsrUnknown(long number) implements ProposalAnswered {}
 
-    /// Somebody wants to know whether this leader still leads; answered by [LeaderEffect.LeadershipProved].
+    /// A request needs proof that this broker still leads; answered by [LeaderEffect.LeadershipProved].
     ///
-    /// @param number higher than those before, and than 0
+    /// @param number positive, and higher than that of any earlier request
     record ProofWanted(long number) implements LeaderEvent {}
 
     record FollowerStillFollows(BrokerId follower, FollowerMessage.StillFollows answer) implements LeaderEvent {}

@@ -7,14 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// What a leader says to one follower of a partition. The stream puts the topic id and the partition around it.
+/// A message from a leader to one follower of a partition. The stream adds the topic id and the partition.
 public sealed interface LeaderMessage {
     StreamSession session();
 
     /// The follower's log is a prefix of the leader's: batches follow from its end on.
     ///
     /// @param droppedDeletesEnd see [LogOutline#droppedDeletesEnd]: the follower's log will lack the same
-    /// @param producers the leader's at the end of the follower's log, if that has no record
+    /// @param producers the leader's producer state at the follower's log end, if the follower has no record
     record Accepted(
             StreamSession session,
             Progress progress,
@@ -30,7 +30,7 @@ public sealed interface LeaderMessage {
     /// follower's is `epoch`, and its records end at `end` (KIP-101, KIP-279). The follower cuts and asks again.
     record Diverged(StreamSession session, LeaderEpoch epoch, Offset end) implements LeaderMessage {}
 
-    /// The two logs have no common part that the leader could vouch for: the follower drops its own and goes on at
+    /// The leader cannot verify any common prefix of the two logs. The follower discards its log and restarts at
     /// `start`.
     record StartOver(StreamSession session, Offset start) implements LeaderMessage {}
 
@@ -48,7 +48,7 @@ public sealed interface LeaderMessage {
     /// The leader does not serve this follower.
     record Refused(StreamSession session, Reason reason, String message) implements LeaderMessage {}
 
-    /// How far the leader's log counts, and where it begins.
+    /// The leader's high watermark and log start offset.
     record Progress(Offset highWatermark, Offset logStart) {}
 
     /// Why a follower is not served.
@@ -63,10 +63,10 @@ public sealed interface LeaderMessage {
         STALE_BROKER_EPOCH,
         /// The metadata do not count the broker among the partition's replicas.
         NOT_A_REPLICA,
-        /// The session cannot go on: what the follower needs next has left the leader's log, or the leader does not
-        /// know the session. The follower has to ask anew.
+        /// The follower's next offset is no longer in the leader's log, or the leader does not know the session. The
+        /// follower must open a new session.
         OUT_OF_RANGE,
-        /// The follower has said something that cannot be.
+        /// The follower acknowledged an offset beyond the log end, or below its previous acknowledgement.
         PROTOCOL_VIOLATION
     }
 }

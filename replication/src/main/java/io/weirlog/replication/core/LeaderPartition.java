@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The leader of one partition in one epoch: decides how far the log counts, who follows from where, and who is in
-/// sync.
+/// The state machine of a partition's leader in one epoch. It decides the high watermark, the offset at which each
+/// follower resumes, and the changes to the in-sync set.
 ///
 /// ```
 /// event            condition                          effects
@@ -34,16 +34,16 @@ import java.util.Optional;
 /// watermark = AnnounceHighWatermark and Answer: Moved to all who follow, if it rose
 /// ```
 ///
-/// The watermark is the least safe end over the maximal in-sync set: all that are in it or may be (R7). It waits while
-/// the committed set is smaller than `min.insync.replicas`. It starts where the replica knew it to be, and only
-/// acknowledgements in this epoch raise it.
+/// The high watermark is the lowest safe end in the maximal in-sync set, which includes proposed members (R7). It does
+/// not advance while the committed set is smaller than `min.insync.replicas`. It starts at the replica's last known
+/// value, and only acknowledgements in this epoch raise it.
 ///
-/// [Followers] knows how far each replica is, [InSyncRules] who is to be in sync, [InSyncSet] what the controller makes
-/// of that, and [LeadershipProof] whether this leader still leads.
+/// [Followers] tracks each replica's progress, [InSyncRules] chooses the wanted in-sync set, [InSyncSet] tracks
+/// proposals to the controller, and [LeadershipProof] proves that this broker still leads.
 public class LeaderPartition {
-    /// What stays the same while a leader leads.
+    /// The settings that are fixed for the lifetime of the role.
     ///
-    /// @param lagMillisMax `replica.lag.time.max.ms`: who was not caught up for longer leaves the in-sync set
+    /// @param lagMillisMax `replica.lag.time.max.ms`: a follower that lags for longer leaves the in-sync set
     public record Options(BrokerId self, Durability durability, long lagMillisMax) {}
 
     /// What a leader knows of its partition's replicas.
@@ -95,7 +95,7 @@ public class LeaderPartition {
         this.highWatermark = startingWatermark(knownHighWatermark);
     }
 
-    /// KAFKA-9491: a watermark before the log's start would be one of records that nobody has.
+    /// Clamps the watermark to the log. Below the log start it would refer to deleted records (KAFKA-9491).
     private Offset startingWatermark(Offset known) {
         var atMost = known.isAfter(log.end()) ? log.end() : known;
         return atMost.isBefore(log.start()) ? log.start() : atMost;
@@ -109,35 +109,35 @@ public class LeaderPartition {
         return highWatermark;
     }
 
-    /// Up to here the leader's own log is as safe as promised.
+    /// Returns the offset up to which the leader's own log meets the topic's durability.
     public Offset localEnd() {
         return localEnd;
     }
 
-    /// The replicas that hold everything below the high watermark.
+    /// Returns the size of the maximal in-sync set, whose replicas hold everything below the high watermark.
     public int inSyncCount() {
         return inSync.maximal().size();
     }
 
-    /// Whether an append that waits for all in-sync replicas can be taken: with fewer it would only wait.
+    /// Returns whether `min.insync.replicas` is met. Otherwise an append with acks=all could only wait.
     public boolean hasEnoughInSync() {
         return !inSync.isBelowMinimum();
     }
 
     /// Whether the records before an offset may be deleted.
     ///
-    /// @param before empty: all that readers can see
+    /// @param before the requested log start; empty means the high watermark
     public DeletionDecision judgeDeletion(Optional<Offset> before) {
         return DeletionDecision.of(log, epochStart, highWatermark, before);
     }
 
-    /// Whether a change of the in-sync set is under way.
+    /// Returns whether a change of the in-sync set is pending.
     public boolean hasPendingIsr() {
         return !inSync.isSettled();
     }
 
-    /// Right after a tick: whether further ticks would do nothing but tell the time, until another event comes.
-    /// Then all but the last of them may be left out.
+    /// Returns whether further ticks only advance the clock until another event arrives. The host may then skip all of
+    /// them but the last. Valid only right after a tick.
     public boolean isAtRest() {
         return inSync.isSettled() && proof.isIdle() && followers.haveEverything();
     }
@@ -147,19 +147,19 @@ public class LeaderPartition {
         return followers.lags();
     }
 
-    /// What all have who follow at the moment: deletes from there on must stay until they have got them.
+    /// Returns the lowest acknowledged end of the followers with an open session. Compaction must keep deletes from
+    /// this offset on until those followers have copied them.
     public Offset copiedEnd() {
         return followers.copiedEnd();
     }
 
-    /// Goes on where this broker's earlier role in the same leader epoch ended, as after an outage of its disk. To
-    /// be called before [#start]. What that role asked of the controller may still be granted, so it counts here
-    /// too (R7).
+    /// Resumes from this broker's earlier role in the same leader epoch, for example after a disk outage. That role's
+    /// proposal may still be granted, so it stays pending here (R7). Call this before [#start].
     public void continueFrom(LeaderPartition former) {
         inSync.continueFrom(former.inSync);
     }
 
-    /// What a new leader does first.
+    /// Returns the initial effects of a new leader.
     public List<LeaderEffect> start() {
         var effects = new ArrayList<LeaderEffect>();
         if (localEnd.isBefore(log.end())) {
@@ -169,8 +169,8 @@ public class LeaderPartition {
         return effects;
     }
 
-    /// The last thing that a leader does: its followers have to open anew, even if this broker leads again in the
-    /// same epoch. From then on only the answers to proposals are events, and they have no effects.
+    /// Ends the role. Followers must open new sessions, even if this broker leads again in the same epoch. Afterwards
+    /// only answers to proposals are processed, and they produce no effects.
     public List<LeaderEffect> end() {
         ended = true;
         var effects = new ArrayList<LeaderEffect>();

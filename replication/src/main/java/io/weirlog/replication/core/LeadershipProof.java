@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Proves to those who ask that this leader still leads.
+/// Proves on request that this broker still leads the partition.
 ///
 /// A later leader is one of the replicas in sync. As long as a replica follows in this epoch it has not begun a
 /// later one. So once every in-sync follower has said that it still follows, no later leader had begun when they
@@ -35,11 +35,11 @@ final class LeadershipProof {
     private final Map<BrokerId, ReplicaProgress> followers;
     private final Set<BrokerId> answered = new HashSet<>();
     private long newest = NONE;
-    /// The newest request that the round under way serves.
+    /// The number of the newest request that the current round serves.
     private long round = NONE;
 
-    /// Whether the followers have had the time from one tick to the next. The controller's answer costs an entry in
-    /// the metadata log.
+    /// Whether a tick has passed in this round. Followers get a full tick interval to answer before the controller is
+    /// asked, because its answer costs an entry in the metadata log.
     private boolean ticked;
 
     private boolean controllerAsked;
@@ -72,7 +72,7 @@ final class LeadershipProof {
         }
     }
 
-    /// A follower can be asked from now on.
+    /// Probes the follower if a round is in progress and its session supports probes.
     void follows(BrokerId follower, List<LeaderEffect> effects) {
         var progress = followers.get(follower);
         if (round != NONE && progress != null) {
@@ -127,7 +127,7 @@ final class LeadershipProof {
         ticked = true;
     }
 
-    /// The set as it is changes nothing, and is granted to the partition's leader only.
+    /// Proposes the current in-sync set. That changes nothing, and the controller grants it only to the leader.
     private void askController(List<LeaderEffect> effects) {
         inSync.unchanged().ifPresent(proposal -> {
             controllerAsked = true;

@@ -13,8 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// What a role may know of its replica's log: where it begins and ends, and which epochs wrote it. Read only; the log
-/// changes by the effects of the role alone, between two of its steps.
+/// A role's read-only view of its log: the start, the end and the leader epochs. Only the role's effects change the
+/// log, between two of its steps.
 public interface LogOutline {
     Offset start();
 
@@ -29,8 +29,8 @@ public interface LogOutline {
         return Collections.min(List.of(start(), partitionStart()));
     }
 
-    /// Where the batch that holds an offset of this log begins: before [#start] if records were deleted within a batch.
-    /// The offset itself if none holds it.
+    /// Returns the base offset of the batch that contains `offset`, or `offset` itself if none does. The result is
+    /// before [#start] if records were deleted within that batch.
     Offset batchAt(Offset offset);
 
     /// One past the last record.
@@ -41,13 +41,13 @@ public interface LogOutline {
 
     Optional<LeaderEpoch> latestEpoch();
 
-    /// The epoch of the first record, or of the first that is to come.
+    /// Returns the epoch of the first record, or of the next record if the log is empty.
     Optional<LeaderEpoch> earliestEpoch();
 
     /// See [PartitionLog#endOffsetForEpoch].
     EpochEnd endOfEpoch(LeaderEpoch epoch);
 
-    /// What compaction has dropped before this offset is missing: see [DroppedDeletes].
+    /// Returns the offset before which compaction has dropped deletes; see [DroppedDeletes].
     Offset droppedDeletesEnd();
 
     /// Where a replica without records begins to copy this log, if the archive has the records before.
@@ -82,7 +82,7 @@ public interface LogOutline {
                         }
                     }
                 } catch (IOException e) {
-                    // Whoever reads the log from there meets the failure too, and deals with it.
+                    // The next read at this offset hits the same failure and handles it.
                 }
                 return offset;
             }

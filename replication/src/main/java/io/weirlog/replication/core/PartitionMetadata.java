@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What the metadata say of one partition at one moment.
+/// A snapshot of one partition's metadata.
 ///
-/// @param partitionEpoch rises with every change, and with it the right to change it (R9)
+/// @param partitionEpoch rises with every change; a proposal must name the current value (R9)
 /// @param inSync the committed in-sync set
-/// @param inSyncMin how many in-sync replicas it takes to acknowledge to those who wait for all; at least 1
+/// @param inSyncMin the number of in-sync replicas that acks=all requires; at least 1
 /// @param brokers the registrations of its replicas, as far as they are registered
 public record PartitionMetadata(
         LeaderEpoch leaderEpoch,
@@ -21,7 +21,7 @@ public record PartitionMetadata(
         List<BrokerId> inSync,
         int inSyncMin,
         Map<BrokerId, Standing> brokers) {
-    /// How a replica's broker stands.
+    /// The registration state of a replica's broker.
     ///
     /// @param epoch of its registration
     /// @param mayJoin neither out of service nor about to stop
@@ -35,7 +35,7 @@ public record PartitionMetadata(
         Invariant.check(inSyncMin >= 1, "min.insync.replicas is %s", inSyncMin);
     }
 
-    /// Of a replica's registration, if it has one.
+    /// Returns the broker epoch of a replica; empty if its broker is not registered.
     public Optional<BrokerEpoch> epochOf(BrokerId broker) {
         return standing(broker).map(Standing::epoch);
     }

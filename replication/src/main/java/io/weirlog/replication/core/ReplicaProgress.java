@@ -6,23 +6,23 @@ import io.weirlog.common.Offset;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// How far one follower is, as its leader knows. Nothing is known of a follower before it has acknowledged something in
+/// A leader's record of one follower's progress. The follower's position is unknown until its first acknowledgement in
 /// the leader's epoch.
 ///
-/// What was acknowledged stays so when the stream breaks, and is forgotten when the follower opens anew: it may have
-/// lost some of it meanwhile.
+/// The acknowledged end survives a broken stream. It is cleared when the follower opens a new session, because the
+/// follower may have lost records meanwhile.
 final class ReplicaProgress {
     private @Nullable StreamSession session;
     private @Nullable BrokerEpoch brokerEpoch;
     private @Nullable Offset acknowledgedEnd;
     private boolean following;
     private boolean answersProbes;
-    /// The leader's log end at [#sampleMillis]: who has acknowledged it was caught up then.
+    /// The leader's log end at [#sampleMillis]. A follower that acknowledges it counts as caught up at that time.
     private Offset sampleEnd;
     private long sampleMillis;
     private long caughtUpMillis;
 
-    /// Followers of a new leader get the time that all get.
+    /// Starts as caught up, so that the followers of a new leader get the full lag limit.
     ReplicaProgress(Offset leaderEnd, long nowMillis) {
         sampleEnd = leaderEnd;
         sampleMillis = nowMillis;
@@ -33,7 +33,7 @@ final class ReplicaProgress {
         return Optional.ofNullable(acknowledgedEnd);
     }
 
-    /// Of the life in which it has acknowledged; empty before it has opened.
+    /// Returns the broker epoch of the follower's latest `Open`; empty before the first one.
     Optional<BrokerEpoch> brokerEpoch() {
         return Optional.ofNullable(brokerEpoch);
     }
@@ -42,7 +42,7 @@ final class ReplicaProgress {
         return following ? Optional.ofNullable(session) : Optional.empty();
     }
 
-    /// That of a follower which can be asked whether it still follows.
+    /// Returns the open session if the follower answers probes.
     Optional<StreamSession> provingSession() {
         return answersProbes ? followingSession() : Optional.empty();
     }
@@ -56,7 +56,7 @@ final class ReplicaProgress {
         return asked.equals(session);
     }
 
-    /// Whether an opening is no older than what is known: of the life known or a later one, and of a later attempt.
+    /// Returns whether the `Open` is newer than the last: it has a later broker epoch, or the same and a later session.
     boolean mayOpen(FollowerMessage.Open open) {
         if (brokerEpoch == null || session == null || open.brokerEpoch().compareTo(brokerEpoch) > 0) {
             return true;

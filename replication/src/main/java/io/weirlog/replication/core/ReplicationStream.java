@@ -20,22 +20,22 @@ import java.util.Set;
 /// Offer      Send, as below
 /// Stop       none: what is being read for it is dropped by its session
 /// Sent       Send, as below
-/// Credit     Send, as below; Violation if it is more than is under way
+/// Credit     Send, as below; Violation if it is more than is in flight
 /// Throttled  Send, as below
 /// Allowed    Send, as below
 /// NewRate    Send, as below
 ///
-/// Send, while less than the window is under way, to the partitions with something to send, in turn
+/// "Send" goes round-robin to the partitions with unsent records, while the window has room
 /// ```
 ///
-/// What was sent is under way until the follower gives its credit back, having appended it. So a follower that is slow
-/// costs at most a window and one batch of memory, and one partition cannot starve the others: each sends a share, then
-/// goes to the end of the queue. Nothing waits for acknowledgements.
+/// Sent bytes are in flight until the follower has appended them and returned the credit. So a slow follower costs at
+/// most one window plus one batch of memory. No partition can starve the others: each sends one share, then goes to the
+/// end of the queue. Sending never waits for acknowledgements.
 ///
-/// A partition whose replica is only being added is throttled: it sends what is allowed, turn by turn with the others
-/// and never before they had theirs. A share that turns out larger than what was allowed is made up for afterwards.
+/// A partition is throttled while a reassignment adds this replica. Throttled partitions send within their allowance,
+/// and alternate with unthrottled ones. Bytes sent beyond the allowance are deducted from the next one.
 public final class ReplicationStream {
-    /// @param windowBytes how much may be under way; a batch that is larger goes alone
+    /// @param windowBytes the maximum bytes in flight; a larger batch is sent alone
     /// @param shareBytes how much a partition sends at a turn; a batch that is larger goes as a whole
     /// @param throttles whether partitions whose replica is only being added wait for [Event.Allowed]
     public record Limits(long windowBytes, int shareBytes, boolean throttles) {
@@ -50,21 +50,21 @@ public final class ReplicationStream {
     }
 
     public sealed interface Event {
-        /// Send a partition from there on, whatever was sent of it before.
+        /// Starts sending a partition at `from`, replacing any earlier session.
         record Start(TopicPartition partition, StreamSession session, Offset from, Offset end) implements Event {}
 
-        /// A partition's log reaches up to there now.
+        /// The partition's log now ends at `end`.
         record Offer(TopicPartition partition, Offset end) implements Event {}
 
         record Stop(TopicPartition partition) implements Event {}
 
-        /// What a [Effect.Send] asked for was sent, up to there.
+        /// An [Effect.Send] has completed; `next` is the first unsent offset.
         record Sent(TopicPartition partition, StreamSession session, Offset next, int bytes) implements Event {}
 
-        /// The follower has dealt with so many bytes.
+        /// The follower has processed this many bytes.
         record Credit(long bytes) implements Event {}
 
-        /// From now on the partition is one that sends only what is allowed, or is not.
+        /// Turns throttling of the partition on or off.
         record Throttled(TopicPartition partition, boolean throttled) implements Event {}
 
         /// The rate of moves has changed, so the allowance from the former rate is void.
@@ -72,16 +72,16 @@ public final class ReplicationStream {
         /// @param throttles replaces [Limits#throttles]
         record NewRate(boolean throttles) implements Event {}
 
-        /// Throttled partitions may send so many bytes more, together.
+        /// Adds to the allowance that all throttled partitions share.
         record Allowed(long bytes) implements Event {}
     }
 
     public sealed interface Effect {
-        /// Read and send whole batches from there on, at most so many bytes but at least one batch; answered by
+        /// Read and send whole batches starting at `from`, up to `bytesMax` but at least one batch; answered by
         /// [Event.Sent], with 0 bytes if the session has ended meanwhile.
         record Send(TopicPartition partition, StreamSession session, Offset from, int bytesMax) implements Effect {}
 
-        /// The follower has given back more than it got: the stream is to be closed.
+        /// The follower returned invalid credit, such as more than is in flight: close the stream.
         record Violation(String message) implements Effect {}
     }
 
@@ -106,12 +106,12 @@ public final class ReplicationStream {
     private final Set<TopicPartition> adding = new LinkedHashSet<>();
     private final Set<TopicPartition> throttled = new HashSet<>();
     private final ArrayDeque<TopicPartition> throttledQueue = new ArrayDeque<>();
-    /// Less than nothing once more was sent than was allowed.
+    /// The remaining allowance; negative if it was exceeded.
     private long allowedBytes;
     private boolean throttles;
     private boolean throttledTurn;
     private long underWayBytes;
-    /// Set aside for reads of which nobody knows yet what they find.
+    /// The window space reserved for reads in progress, whose size is not known yet.
     private long reservedBytes;
 
     public ReplicationStream(Limits limits) {
@@ -236,7 +236,7 @@ public final class ReplicationStream {
         }
     }
 
-    /// With nothing under way there is always room: else a batch larger than the window would wait for ever.
+    /// An empty window always has room. Otherwise a batch larger than the window would wait for ever.
     private boolean hasRoom() {
         var taken = underWayBytes + reservedBytes;
         return taken == 0 || taken + limits.shareBytes() <= limits.windowBytes();

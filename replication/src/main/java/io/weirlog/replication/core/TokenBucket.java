@@ -2,10 +2,10 @@ package io.weirlog.replication.core;
 
 import io.weirlog.common.Invariant;
 
-/// What may be used by now of something that is given out at a steady rate. What is not used is kept, up to a bound, so
-/// that a pause is not followed by a flood.
+/// A rate limiter that accrues tokens at a steady rate. Unused tokens accumulate up to a bound, which limits the burst
+/// after a pause.
 ///
-/// Over any time whatever, at most `rate * time + bound` is given out.
+/// Any interval yields at most `rate * time + bound` tokens.
 public final class TokenBucket {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -15,7 +15,7 @@ public final class TokenBucket {
     /// The time that has not been turned into tokens yet: so that nothing is lost by rounding.
     private long unusedNanos;
 
-    /// @param keptMillis the bound: what comes in so long
+    /// @param keptMillis the bound, as the time in which that many tokens accrue
     public TokenBucket(long perSecond, long keptMillis, long nowNanos) {
         Invariant.check(perSecond > 0 && keptMillis > 0, "%s tokens a second, kept for %s ms", perSecond, keptMillis);
         this.perSecond = perSecond;
@@ -23,7 +23,7 @@ public final class TokenBucket {
         this.nowNanos = nowNanos;
     }
 
-    /// Takes all that there is.
+    /// Takes all available tokens and returns their number.
     public long take(long atNanos) {
         Invariant.check(atNanos - nowNanos >= 0, "time goes back from %s to %s", nowNanos, atNanos);
         unusedNanos = Math.min(nanosMax, unusedNanos + (atNanos - nowNanos));

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /// offline  the node starts again      online, if it can be read
 /// ```
 ///
-/// A partition that is found nowhere is made in the online folder with the fewest. While a folder is offline that goes
-/// only for partitions that are new to the cluster: of any other the records may be there.
+/// A partition without a directory is created in the online folder with the fewest partitions. While a folder is
+/// offline, only partitions that are new to the cluster are created, because any other may have its records there.
 public final class DataDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
 
@@ -39,7 +39,7 @@ public final class DataDirectories {
     private final UncertainLogs uncertain;
     /// Why a folder is offline; empty while it is online. In the order of the configuration.
     private final Map<Path, Optional<String>> folders = new LinkedHashMap<>();
-    /// Of each partition, by the name of its directory.
+    /// The location of each partition, by the name of its directory.
     private final Map<String, Place> places = new HashMap<>();
     /// Directories whose deletion was interrupted.
     private final List<Path> deleted = new ArrayList<>();
@@ -50,8 +50,8 @@ public final class DataDirectories {
 
     private volatile Set<Path> cordoned = Set.of();
 
-    /// @param users partitions that have been placed there and not left: while the directory of a deleted topic
-    ///     goes, that of a new one with its name may be there already
+    /// @param users the number of partitions that were placed there and have not left. A recreated topic may be placed
+    ///     while the deleted topic's directory is still being removed
     private record Place(Path folder, int users) {
         Place withUsers(int changed) {
             return new Place(folder, changed);
@@ -237,7 +237,7 @@ public final class DataDirectories {
         return folders.replace(folder, Optional.empty(), Optional.of(reason));
     }
 
-    /// Whether the folder takes a write: a failure that meets one partition only is told from a failed disk by that.
+    /// Probes the folder with a write, to distinguish a failed disk from a failure of one partition.
     public boolean isUsable(Path folder) {
         try {
             var probe = folder.resolve(DirectoryListing.PROBE);
@@ -253,7 +253,7 @@ public final class DataDirectories {
         }
     }
 
-    /// What the former life of the node was deleting when it ended.
+    /// Returns the directories whose deletion the node's previous run left incomplete.
     public List<Path> deleted() {
         return List.copyOf(deleted);
     }
@@ -282,8 +282,8 @@ public final class DataDirectories {
                 nameOf(directory), (_, place) -> new Place(StorageFailures.folderOf(directory), place.users()));
     }
 
-    /// Puts aside the directories of partitions that are not in `expected`, by their names. One that cannot be
-    /// moved stays where it is: it is in nobody's way but that of a new partition with its name.
+    /// Puts aside the directories of partitions whose names are not in `expected`. One that cannot be moved stays in
+    /// place, where it can only obstruct a new partition of the same name.
     ///
     /// @return the new places
     public List<Path> quarantineUnexpected(Set<String> expected) {

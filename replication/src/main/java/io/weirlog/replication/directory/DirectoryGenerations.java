@@ -47,7 +47,7 @@ public final class DirectoryGenerations {
         private final long found;
         /// The numbers in the names of its files, ascending. A copy that was laid over the directory leaves several.
         private final List<Long> files;
-        /// The last generation that this life has made durable.
+        /// The last generation that this run of the broker has made durable.
         private long durable;
         private boolean isDue = true;
         private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);

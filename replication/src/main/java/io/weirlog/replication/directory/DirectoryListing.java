@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 ///
 /// @param inUse names of partitions' directories
 /// @param deleted names of directories whose deletion the end of the node has interrupted
-/// @param foreign names of what is none of ours
+/// @param foreign names of entries that Weirlog does not recognise
 /// @param moved names of partitions whose [DirectorySwitch] was interrupted
 public record DirectoryListing(List<String> inUse, List<String> deleted, List<String> foreign, List<String> moved) {
     /// Written and deleted to see whether the directory works.
@@ -34,7 +34,7 @@ public record DirectoryListing(List<String> inUse, List<String> deleted, List<St
     static final Pattern HISTORY = Pattern.compile("history\\.([0-9a-f.]+)");
 
     private static final Pattern PARTITION = Pattern.compile("[a-zA-Z0-9._-]{1,249}-[0-9]+");
-    /// What an operator has to look at, and what other programs were deleting.
+    /// Matches stray directories, which an operator must inspect, and directories that other programs were deleting.
     private static final Pattern OUT_OF_USE = Pattern.compile(".*\\.stray[0-9]*|.*-delete");
 
     private static final Set<String> OWN = Set.of(

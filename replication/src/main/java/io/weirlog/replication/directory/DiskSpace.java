@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /// Reports the space that the disks have for writes other than producers' appends, which are limited elsewhere. Owner
 /// threads call it, so it must not block.
 public interface DiskSpace {
-    /// Of disks that nobody looks after: what does not fit fails.
+    /// For disks whose space is not monitored: every write is allowed, and fails if it does not fit.
     DiskSpace UNKNOWN = new DiskSpace() {
         @Override
         public boolean mayFollow(Path directory) {
@@ -18,7 +18,7 @@ public interface DiskSpace {
         }
     };
 
-    /// Whether a replica may take what its leader has.
+    /// Returns whether a follower has room to append its leader's batches.
     ///
     /// @param directory the partition's
     boolean mayFollow(Path directory);
@@ -33,6 +33,7 @@ public interface DiskSpace {
         return mayResume(directory) && mayWrite(directory, bytes);
     }
 
-    /// Whether one that found no room may go on. It takes more than [#mayFollow], or it would have to stop again soon.
+    /// Returns whether a replica that ran out of room may resume. This needs more space than [#mayFollow], so that the
+    /// replica does not stop again at once.
     boolean mayResume(Path directory);
 }

@@ -8,11 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Threads whose work it is to wait for a disk, for each data directory its own: one that gives no answer any more
-/// keeps only them.
+/// The thread pools for blocking disk work. Each data directory has its own, so a hung disk blocks only that pool.
 public final class DiskThreads {
-    /// Making a log or promoting it waits for the disk several times; beside each other these waits cost one. So
-    /// many are shared out to the directories.
+    /// The total that is divided among the directories. Creating a log or beginning an epoch waits for the disk several
+    /// times, and many threads let those waits overlap.
     private static final int THREADS = 48;
 
     private static final int THREADS_MIN = 8;
@@ -27,12 +26,12 @@ public final class DiskThreads {
         }
     }
 
-    /// Those for a partition's directory; empty if its disk could not be used from the beginning.
+    /// Returns the pool for a partition's directory; empty if its disk was unusable at startup.
     public Optional<Execution.Pool> find(Path directory) {
         return Optional.ofNullable(pools.get(StorageFailures.folderOf(directory)));
     }
 
-    /// Those for the directory of a partition that was placed there.
+    /// Returns the pool for a partition's directory, whose disk must have been usable at startup.
     public Execution.Pool of(Path directory) {
         return Objects.requireNonNull(pools.get(StorageFailures.folderOf(directory)), "a data directory in use");
     }

@@ -61,7 +61,7 @@ public final class DiskWatch {
         return verdict;
     }
 
-    /// That of the last look. For any thread.
+    /// Returns the result of the last `look`. For any thread.
     public DiskHealth.Result verdict() {
         return verdict;
     }

@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the lives of this broker in which a sync has failed.
+/// Counts the runs of this broker in which a sync has failed.
 ///
-/// A killed broker still has all it wrote while its machine goes on: what was not synced is in the kernel's page
-/// cache. That ends with a failed sync. The kernel may have dropped what it could not write, and neither a read nor
-/// a later sync tells. The next life has to know, or the controller takes its replicas for complete (R10).
+/// A killed broker loses no writes while its machine stays up, because unsynced data are in the kernel's page cache. A
+/// failed sync ends that guarantee: the kernel may have dropped the pages, and neither a read nor a later sync reveals
+/// it. The next run must know, or the controller would treat its replicas as complete (R10).
 ///
 /// The count is in the name of an empty file, which takes no room on a full disk. Each data directory has it,
 /// because one of them is failing. It need not be synced: it matters only as long as the page cache does.
@@ -33,7 +33,7 @@ public final class FailedSyncs {
         this.formerLives = formerLives;
     }
 
-    /// Reads what former lives have noted.
+    /// Reads the count that earlier runs have recorded.
     public static FailedSyncs read(Storage storage, DataDirectories directories) {
         var most = 0;
         for (var folder : directories.online()) {
@@ -56,7 +56,7 @@ public final class FailedSyncs {
                 .orElse(0);
     }
 
-    /// A sync has failed in this life.
+    /// Records that a sync has failed in this run.
     synchronized void note(IOException failure) {
         hasAny = true;
         if (noted) {
@@ -73,7 +73,7 @@ public final class FailedSyncs {
         }
     }
 
-    /// Whether a sync has failed in this life.
+    /// Returns whether a sync has failed in this run.
     public boolean hasAny() {
         return hasAny;
     }
@@ -82,7 +82,7 @@ public final class FailedSyncs {
         return "failed-syncs." + lives;
     }
 
-    /// Names the page cache that has all that this broker had written when it started.
+    /// Identifies the page cache that holds all of this broker's writes from before this start.
     ///
     /// @param bootId names the run of the machine's kernel
     public UUID pageCacheId(UUID bootId) {

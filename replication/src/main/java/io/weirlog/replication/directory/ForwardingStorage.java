@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Passes every call on to another storage, for those that change some of them.
+/// Forwards every call to another storage. Subclasses override the calls that they change.
 public abstract class ForwardingStorage implements Storage {
     private final Storage storage;
 

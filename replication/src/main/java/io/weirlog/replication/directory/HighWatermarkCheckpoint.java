@@ -21,8 +21,8 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `high-watermark-checkpoint`: up to where each partition of a data directory was committed at least, so that a leader
-/// that comes back serves readers at once.
+/// The file `high-watermark-checkpoint`. It stores a lower bound of the high watermark of each partition in a data
+/// directory, so that a restarted leader can serve readers at once.
 ///
 /// ```
 /// 0                                    version
@@ -48,8 +48,8 @@ public final class HighWatermarkCheckpoint {
         SmallFiles.replace(storage, folder.resolve(FILE), text + "crc32c=" + crc(text.toString()) + "\n");
     }
 
-    /// What the file holds. A damaged one counts for nothing: a watermark that is too high would show readers what may
-    /// yet be lost.
+    /// Reads the saved watermarks. A damaged file is ignored, because a watermark that is too high would expose
+    /// uncommitted records.
     ///
     /// @throws LogOpenException if a newer program wrote it
     public static Map<TopicPartition, Offset> read(Storage storage, Path folder) throws IOException {

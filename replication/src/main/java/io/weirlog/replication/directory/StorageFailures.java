@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// Is told when a log has failed: what that means for the other logs of its disk is not for one partition to decide.
+/// Receives the failures of logs, and decides whether the other logs on the same disk are affected.
 public interface StorageFailures {
     /// A write or sync has failed.
     void failed(PartitionLog log, IOException failure);

@@ -37,7 +37,7 @@ public final class TimedStorage extends ForwardingStorage {
         void run() throws IOException;
     }
 
-    /// @param watches finds that of a file or directory; one without is not timed
+    /// @param watches finds the watch for a file or directory; a path without one is not timed
     public TimedStorage(Storage storage, Function<Path, Optional<DiskWatch>> watches) {
         super(storage);
         this.watches = watches;

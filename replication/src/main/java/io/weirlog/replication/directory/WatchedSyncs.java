@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// A storage that notes each sync of bytes that fails, whoever asked for it.
+/// A storage that records every failed sync of file data, from any caller.
 public final class WatchedSyncs extends ForwardingStorage {
     private final FailedSyncs failures;
 
-    /// A sync, whatever of.
+    /// Any sync operation.
     @FunctionalInterface
     private interface Sync {
         void run() throws IOException;
@@ -30,7 +30,7 @@ public final class WatchedSyncs extends ForwardingStorage {
         try {
             sync.run();
         } catch (IOException e) {
-            // Without an open file the disk has not been asked for anything.
+            // If the file could not be opened or was closed, the sync never reached the disk.
             if (!SystemLimitException.isCauseOf(e) && !(e instanceof ClosedChannelException)) {
                 failures.note(e);
             }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// rest go to their own threads.
 public final class CallerRunsExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(CallerRunsExecutor.class);
-    /// Of each thread that has ever done such work, for the next time.
+    /// Each thread's instance, created on first use and then reused.
     private static final ThreadLocal<@Nullable CallerRunsExecutor> OF_THREAD = new ThreadLocal<>();
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -24,16 +24,16 @@ public final class CallerRunsExecutor {
 
     private CallerRunsExecutor() {}
 
-    /// Something that any thread may do, as long as it has the time.
+    /// A task that can run on the calling thread or on its own thread.
     interface Task {
-        /// Does it, or sees that somebody else is at it. Throws nothing.
+        /// Runs the task on this thread, unless another thread is already doing the work. Must not throw.
         void here();
 
-        /// Leaves it to the thread that is there for it.
+        /// Passes the task to its own thread.
         void elsewhere();
     }
 
-    /// Does `work`, and then what that would have left to other threads. To be called without holding any lock.
+    /// Runs `work`, and then the tasks that it deferred. The caller must not hold any lock.
     public static void within(Runnable work) {
         var own = OF_THREAD.get();
         if (own == null) {
@@ -56,14 +56,14 @@ public final class CallerRunsExecutor {
 
     private void leaveAll() {
         if (!tasks.isEmpty()) {
-            // They may begin work of their own here.
+            // Copy first, because a task may call `within` again on this thread.
             var left = List.copyOf(tasks);
             tasks.clear();
             left.forEach(CallerRunsExecutor::leave);
         }
     }
 
-    /// Whatever becomes of one, the others wait for nobody else.
+    /// Hands a task over and only logs a failure, so that the remaining tasks are not lost.
     private static void leave(Task task) {
         try {
             task.elsewhere();
@@ -74,15 +74,14 @@ public final class CallerRunsExecutor {
         }
     }
 
-    /// Runs a task once this thread has done what it is at, so that no lock or turn is held meanwhile; at once if
-    /// it is at nothing.
+    /// Runs a task after this thread's current work, when it holds no lock or turn. Outside `within` it runs at once.
     public static void afterwards(Runnable task) {
         if (!take(new Own(task))) {
             task.run();
         }
     }
 
-    /// Nobody else may do it.
+    /// A task that always runs on the thread that deferred it.
     private record Own(Runnable task) implements Task {
         @Override
         public void here() {
@@ -95,13 +94,15 @@ public final class CallerRunsExecutor {
         }
     }
 
-    /// Puts a task off to the end of what this thread is at; false if it has to be handed over.
+    /// Defers a task to the end of this thread's current work. Returns false outside `within`, and the caller must then
+    /// hand the task over.
     static boolean take(Task task) {
         var own = OF_THREAD.get();
         return own != null && own.working && own.tasks.add(task);
     }
 
-    /// As [#take], for a task that does all that there is by then: twice in a row is once too often.
+    /// As [#take], but does not queue the same task twice in a row. For tasks that process all pending work when they
+    /// run.
     static boolean takeOnce(Task task) {
         var own = OF_THREAD.get();
         return own != null && own.working && (task.equals(own.tasks.peekLast()) || own.tasks.add(task));

@@ -40,12 +40,12 @@ public interface Execution {
     /// @return false if `millisMax` was not enough
     boolean await(CompletableFuture<?> signal, long millisMax) throws InterruptedException, ExecutionException;
 
-    /// For pauses that have to differ between brokers.
+    /// Returns the source of jitter for backoffs.
     RandomGenerator random();
 
     /// The work of an owner.
     interface Turns {
-        /// Does what has come since the last turn; false if that was nothing.
+        /// Processes the work that has arrived since the last turn. Returns false if there was none.
         boolean turn();
 
         boolean isEmpty();
@@ -60,7 +60,7 @@ public interface Execution {
     }
 
     interface Owner {
-        /// Something has come. Cheap while the owner is busy; for any thread.
+        /// Signals that work has arrived. Any thread may call it, and it is cheap while the owner is busy.
         void wake();
 
         /// As [#wake], for long work: the calling thread does not take the turn for it.
@@ -73,10 +73,9 @@ public interface Execution {
         void close();
     }
 
-    /// Runs tasks beside each other. After [#shutdown] it throws
-    /// [java.util.concurrent.RejectedExecutionException].
+    /// Runs tasks in parallel. After [#shutdown] it throws [java.util.concurrent.RejectedExecutionException].
     interface Pool extends Executor {
-        /// Runs a task that waits for nothing, perhaps on the caller's thread, once that has ended what it is at.
+        /// Runs a non-blocking task, possibly on the caller's thread after its current work.
         void executeSoon(Runnable task);
 
         /// Takes no more tasks.

@@ -9,23 +9,23 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sees that one owner's turns are taken: by whoever brings something and has the time ([CallerRunsExecutor]), else by
-/// a thread of its own, which sleeps while there is nothing to do.
+/// Runs one owner's turns: on the thread that submitted the work if that has time ([CallerRunsExecutor]), and otherwise
+/// on a dedicated thread, which parks while idle.
 ///
-/// Whoever takes a turn has the token. After giving it back it looks once more whether something has come: who came
-/// in vain has relied on that.
+/// A thread must hold the token to run a turn. After releasing it, the thread checks for new work, because threads that
+/// failed to get the token rely on that.
 final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
     private static final Logger LOG = LoggerFactory.getLogger(ShardThread.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Execution.Turns.TICK_MILLIS);
-    /// For so long it goes on ticking when there are no deadlines any more: new ones come soon as a rule.
+    /// The number of ticks for which the thread keeps ticking without deadlines, because new ones usually come soon.
     private static final int IDLE_TICKS_MAX = 40;
-    /// So many turns are taken by somebody else's thread before the own one is woken.
+    /// The maximum number of turns that a calling thread runs before it wakes the dedicated thread.
     private static final int TURNS_HERE_MAX = 4;
 
     private final Execution.Turns turns;
     private final boolean handsOver;
     private final Thread thread;
-    /// Set while somebody has the token; for ever once there are no more turns.
+    /// The token: set while a thread runs a turn, and permanently once the owner has closed or died.
     private final AtomicBoolean taken = new AtomicBoolean();
 
     private volatile boolean hasDeadlines;
@@ -33,7 +33,7 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
     private volatile boolean parked;
     private volatile boolean closing;
     private volatile boolean dead;
-    /// Of the own thread's last attempt.
+    /// Whether the dedicated thread's last attempt ran a turn.
     private boolean tookTurn;
 
     /// @param handsOver whether others may take turns
@@ -76,7 +76,7 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
         }
     }
 
-    /// Takes one turn; false if somebody else is at it, or there are no more.
+    /// Runs one turn. Returns false if another thread holds the token, or the owner has closed or died.
     private boolean turn() {
         if (!taken.compareAndSet(false, true)) {
             return false;
@@ -105,8 +105,8 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
         }
     }
 
-    /// Also does what follows from the turn, as other threads do: the written batches are still in this processor's
-    /// cache when they are read for the followers.
+    /// Runs a turn on the dedicated thread, and then its deferred tasks. The written batches are thus still in this
+    /// processor's cache when they are read for the followers.
     private boolean ownTurn() {
         if (!handsOver) {
             return turn();

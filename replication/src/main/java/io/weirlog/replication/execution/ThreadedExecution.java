@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
-/// Threads of the operating system.
+/// Runs replication on operating system threads.
 public final class ThreadedExecution implements Execution {
-    /// Whoever brings something may do the work at once ([CallerRunsExecutor]).
+    /// Lets the thread that submits work run it too ([CallerRunsExecutor]).
     public static final Execution HANDING_OVER = new ThreadedExecution(true);
 
-    /// Nobody does the work of an owner's thread: for owners whose disks may differ.
+    /// Runs each owner's work only on its own thread, for brokers with several disks.
     public static final Execution SEPARATE = new ThreadedExecution(false);
 
     private final boolean handsOver;
@@ -33,7 +33,7 @@ public final class ThreadedExecution implements Execution {
 
     @Override
     public Pool pool(Job job, int threads) {
-        // The others wait for the disk together, and must not do so for an owner.
+        // Threads of the other pools may wait for shared syncs, which must not happen during an owner's turn.
         var handsOverHere = handsOver && (job == Job.STREAM || job == Job.SYNC);
         return new ThreadPool(Executors.newFixedThreadPool(threads, factory(job)), handsOverHere);
     }

@@ -27,14 +27,13 @@ import org.slf4j.LoggerFactory;
 
 /// The leader's end of the stream to one follower's broker.
 ///
-/// Partitions hand in what they have to say, and how far their logs reach; the stream reads the logs and sends, as much
-/// as the follower has given credit for and in turn between the partitions ([ReplicationStream]). A follower that does
-/// not take what it gets delays only itself.
+/// Partitions submit their messages and log ends. The stream reads the logs and sends them round-robin, within the
+/// follower's credit ([ReplicationStream]). A slow follower delays only itself.
 public final class FollowerStream {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerStream.class);
 
-    /// While so much waits, offers bring no copies: those that wait take 8 MiB at most, and as much again those that
-    /// are being sent.
+    /// With this many steps queued, offers drop their copies of fresh batches. That bounds queued copies to 8 MiB, and
+    /// those being sent to another 8 MiB.
     static final int WAITING_WITH_COPIES_MAX = (8 << 20) / FreshBatches.BYTES_MAX;
 
     private static final int CLOSED_SESSIONS_MAX = 100_000;
@@ -46,9 +45,10 @@ public final class FollowerStream {
     private final ReplicationStream flow;
     private final Runnable soon;
     private final List<ToFollower> batch = new ArrayList<>();
-    /// Go out behind the batch, unless records of their partitions do: these tell the same.
+    /// Progress updates to send at the end of the batch. One is dropped if its partition sends records, which carry the
+    /// same progress.
     private final Map<TopicPartition, LeaderMessage.Moved> moves = new LinkedHashMap<>();
-    /// Of the offers of this run.
+    /// The fresh batches from the offers in the current run of the outbox.
     private final Map<TopicPartition, FreshBatches> fresh = new HashMap<>();
     /// Where each partition's log ended when its session began.
     private final Map<TopicPartition, Offset> backlogEnds = new HashMap<>();
@@ -58,18 +58,18 @@ public final class FollowerStream {
     /// validated.
     private final Set<TopicPartition> closedSessions = ConcurrentHashMap.newKeySet();
 
-    /// Partitions whose start waits in the outbox: they may begin far back.
+    /// The number of session starts queued in the outbox. They may read far back in their logs.
     private final AtomicInteger starting = new AtomicInteger();
 
     private boolean spoke;
-    /// Before the end has come about: the follower has another stream by then, whose place nothing may take that
-    /// comes late on this one.
+    /// Set as soon as a close is requested. The follower may have a new stream by then, and late messages on this one
+    /// must not displace it.
     private volatile boolean closing;
 
     private volatile boolean ended;
     private volatile boolean hasQueue;
 
-    /// Whether the outbox has not run since [#watch]: with each run goes all that waits.
+    /// Whether the outbox has not run since [#watch]. Each run sends everything that is queued.
     private volatile boolean quiet;
 
     private volatile boolean awaitsAllowance;
@@ -77,7 +77,7 @@ public final class FollowerStream {
 
     /// The partitions that this broker leads. Calls must not block.
     public interface Leaders {
-        /// A follower has said something; false if this broker does not have the partition.
+        /// Delivers a follower's message to its partition. Returns false if this broker does not have the partition.
         boolean said(FollowerStream stream, TopicPartition partition, FollowerMessage message);
 
         /// The follower's broker is gone from this stream: its partitions are not followed over it any more.
@@ -99,12 +99,12 @@ public final class FollowerStream {
 
     /// Runs the work of streams.
     ///
-    /// @param quick for what waits for nothing
-    /// @param reading for what may have to wait for a disk
-    /// @param timer for what comes a few milliseconds later
+    /// @param quick runs work that never blocks
+    /// @param reading runs work that may block on a disk
+    /// @param timer runs work that is delayed by a few milliseconds
     public record Threads(Executor quick, Executor reading, DelayedTasks timer) {}
 
-    /// @param slice to be closed by whoever gets it
+    /// @param slice the receiver must close it
     public record Read(LogSlice slice, LeaderMessage.Progress progress) {}
 
     private sealed interface Step {
@@ -113,7 +113,7 @@ public final class FollowerStream {
         record Flow(ReplicationStream.Event event) implements Step {}
 
         record Offer(TopicPartition partition, Offset end, Optional<FreshBatches> fresh) implements Step {
-            /// This one and one before it that waits. The same end is offered again every now and then.
+            /// Merges this offer with an earlier one that is still queued. Ticks may offer the same end again.
             Offer after(Offer former) {
                 if (former.end.equals(end)) {
                     return former;
@@ -127,7 +127,7 @@ public final class FollowerStream {
         record Task(Runnable run) implements Step {}
     }
 
-    /// @param soon sees that [#hurry] is called before long
+    /// @param soon arranges for [#hurry] to be called shortly
     FollowerStream(
             BrokerId follower,
             Leaders leaders,
@@ -143,7 +143,8 @@ public final class FollowerStream {
         this.outbox = new Outbox<>(threads.quick(), threads.reading(), this::catchesUp, this::run);
     }
 
-    /// What it reads may have left the page cache. Once all was sent, only new batches are to come.
+    /// Returns whether the stream has a backlog, whose reads may miss the page cache. Otherwise it sends only new
+    /// batches.
     private boolean catchesUp() {
         return starting.get() > 0 || hasQueue;
     }
@@ -156,7 +157,7 @@ public final class FollowerStream {
         return underWayBytes;
     }
 
-    // What comes from the follower, by the transport.
+    // Called by the transport, with messages from the follower.
 
     public void received(ToLeader message) {
         if (closing || ended) {
@@ -189,7 +190,7 @@ public final class FollowerStream {
         }
     }
 
-    // What partitions have for the follower, by any thread.
+    // Called by the partitions, on any thread.
 
     public void answer(TopicPartition partition, LeaderMessage message) {
         var step = new Step.Say(partition, message);
@@ -216,7 +217,7 @@ public final class FollowerStream {
         outbox.put(new Step.Flow(new ReplicationStream.Event.Start(partition, session, from, end)));
     }
 
-    /// From now on the partition's traffic is that of a reassignment, or is not.
+    /// Sets whether the partition's traffic counts as that of a reassignment, and so may be throttled.
     public void throttle(TopicPartition partition, boolean throttled) {
         outbox.put(new Step.Flow(new ReplicationStream.Event.Throttled(partition, throttled)));
     }
@@ -225,9 +226,9 @@ public final class FollowerStream {
         outbox.put(new Step.Flow(new ReplicationStream.Event.Stop(partition)));
     }
 
-    /// A partition's log reaches up to there now.
+    /// Reports that a partition's log now ends at `end`.
     ///
-    /// @param fresh what it has just got, if that is at hand; not kept by a stream that is behind
+    /// @param fresh a copy of the batches just written, if available; a stream that is behind drops it
     public void offer(TopicPartition partition, Offset end, Optional<FreshBatches> fresh) {
         var keepsCopy = fresh.isPresent() && !catchesUp() && outbox.size() < WAITING_WITH_COPIES_MAX;
         var offer = new Step.Offer(partition, end, keepsCopy ? fresh : Optional.empty());
@@ -238,7 +239,7 @@ public final class FollowerStream {
         outbox.put(new Step.Flow(new ReplicationStream.Event.NewRate(throttles)));
     }
 
-    /// Lets throttled partitions send what they may by now.
+    /// Gives waiting throttled partitions the allowance that has accrued.
     void allow(ReassignmentThrottle throttle) {
         if (awaitsAllowance) {
             outbox.put(
@@ -252,7 +253,7 @@ public final class FollowerStream {
         }
     }
 
-    /// Whether something waits for company.
+    /// Returns whether any step is queued, such as a deferred progress update.
     boolean waits() {
         return outbox.size() > 0;
     }
@@ -262,17 +263,17 @@ public final class FollowerStream {
         quiet = true;
     }
 
-    /// Whether nothing has gone out since [#watch]: then company may be long in coming.
+    /// Returns whether the outbox has not run since [#watch], so that deferred updates should not wait for records.
     boolean isQuiet() {
         return quiet;
     }
 
-    /// Says what has waited for company.
+    /// Sends the deferred progress updates now.
     void hurry() {
         outbox.hurry();
     }
 
-    /// Sends the refusals that are due. Says that the stream lives, if nothing else was said since the last call.
+    /// Sends the refusals that are due, and a heartbeat if nothing else was sent since the last call.
     void tick() {
         outbox.put(
                 FollowerStream.class,
@@ -351,7 +352,7 @@ public final class FollowerStream {
         moves.clear();
     }
 
-    /// Of one partition everything goes in the order in which it was told.
+    /// Adds a message after any pending progress update of its partition, to keep that partition's messages in order.
     private void say(TopicPartition partition, LeaderMessage message) {
         var moved = moves.remove(partition);
         if (moved != null) {
@@ -402,7 +403,7 @@ public final class FollowerStream {
         var next = slice.nextOffset();
         batch.add(new ToFollower.Log(
                 send.partition(), send.session(), slice, found.get().progress()));
-        // Its progress was read after the move had been told. A move of another session concerns nobody any more.
+        // These batches carry progress at least as new as a pending update. An update for another session is obsolete.
         moves.remove(send.partition());
         return new ReplicationStream.Event.Sent(send.partition(), send.session(), next, bytes);
     }

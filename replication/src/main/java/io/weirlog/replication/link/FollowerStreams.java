@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The streams to all brokers that follow what this one leads: one for each, the newest.
+/// Holds the newest stream to each broker that follows partitions led here.
 public final class FollowerStreams implements AutoCloseable {
     private static final long COMPANY_MILLIS = 5;
-    /// The thread that was to look by then is held up, as by a disk: another one takes over.
+    /// A check that has not run after this time is scheduled again, because its thread is stuck, perhaps on a disk.
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final FollowerStream.Leaders leaders;
     private ReplicationStream.Limits limits;
     private final FollowerStream.Threads threads;
     private final LongSupplier nanoTime;
-    /// The next one; null while nothing waits for company.
+    /// The scheduled check; null while no progress update is deferred.
     private final AtomicReference<@Nullable Look> next = new AtomicReference<>();
     private final Map<BrokerId, FollowerStream> streams = new ConcurrentHashMap<>();
     private int first;
@@ -38,7 +38,7 @@ public final class FollowerStreams implements AutoCloseable {
         this.nanoTime = nanoTime;
     }
 
-    /// A look at what has waited for company. One that another has taken the place of does nothing.
+    /// A check for deferred progress updates. It does nothing if another check has replaced it.
     private final class Look implements Runnable {
         private final long scheduledNanos = nanoTime.getAsLong();
 
@@ -48,15 +48,15 @@ public final class FollowerStreams implements AutoCloseable {
 
         @Override
         public void run() {
-            // First: who comes from now on relies on the next look.
+            // Clear the reference first, so that an update deferred from now on schedules a new check.
             if (next.compareAndSet(this, null)) {
                 hurryQuiet();
             }
         }
     }
 
-    /// How far a log counts is told together with the next records. On a stream on which none have gone for a while
-    /// it is told by itself.
+    /// Schedules a check for deferred progress updates. A new high watermark normally travels with the next records,
+    /// and is sent alone only on a stream that stays idle for a few milliseconds.
     private void soon() {
         var scheduled = next.get();
         if (scheduled != null && !scheduled.isLate()) {
@@ -73,7 +73,7 @@ public final class FollowerStreams implements AutoCloseable {
         var waiting = streams.values().stream().filter(FollowerStream::waits).toList();
         var quiet = waiting.stream().filter(FollowerStream::isQuiet).toList();
         if (!quiet.isEmpty()) {
-            // One thread for all: to wake it takes longer than to say it.
+            // Use one task for all streams, because waking a thread costs more than sending an update.
             threads.quick().execute(() -> quiet.forEach(FollowerStream::hurry));
         }
         if (quiet.size() < waiting.size()) {
@@ -81,8 +81,8 @@ public final class FollowerStreams implements AutoCloseable {
         }
     }
 
-    /// Takes a stream that a follower's broker has opened. One that it had before is closed: the broker has come again
-    /// because that one is dead.
+    /// Accepts a stream that a follower's broker has opened. Its previous stream is closed, because a broker reconnects
+    /// only after giving that one up.
     public FollowerStream accept(BrokerId follower, Outbound<ToFollower> outbound) {
         FollowerStream stream;
         FollowerStream former;
@@ -109,8 +109,8 @@ public final class FollowerStreams implements AutoCloseable {
         streams.values().forEach(stream -> stream.rateChanged(throttles));
     }
 
-    /// Lets throttled partitions send what they may by now; the streams come first in turn. To be called some twenty
-    /// times a second.
+    /// Distributes the accrued allowance to throttled partitions, rotating the stream that is served first. Call it
+    /// about twenty times a second.
     public void allow(ReassignmentThrottle throttle) {
         var all = List.copyOf(streams.values());
         first = all.isEmpty() ? 0 : (first + 1) % all.size();
@@ -119,12 +119,12 @@ public final class FollowerStreams implements AutoCloseable {
         }
     }
 
-    /// Lets silent streams say that they live. To be called about twice a second.
+    /// Sends heartbeats on idle streams. Call it about twice a second.
     public void tick() {
         streams.values().forEach(FollowerStream::tick);
     }
 
-    /// What each follower's broker may still be sent.
+    /// Returns the unused credit of each follower's stream, in bytes.
     public Map<BrokerId, Long> creditBytes() {
         var credit = new HashMap<BrokerId, Long>();
         streams.forEach(

@@ -9,16 +9,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// What a leader has just written, if it is small: a follower that has everything before it is sent these bytes, and
-/// nobody reads them back from the log.
+/// A copy of a leader's latest write, if that is small. A caught-up follower is sent these bytes, which saves reading
+/// them back from the log.
 ///
-/// They are a copy on the heap that goes with the offer of its records, of which a stream keeps one for each partition,
-/// and is gone with it. So nothing has to be given back, and an idle partition holds none.
+/// The copy is on the heap and lives only as long as its offer, of which a stream keeps one for each partition. So it
+/// needs no release, and an idle partition holds none.
 ///
 /// @param log that they were written to, in `epoch`
 /// @param batches as they lie in the log; not to be changed
 public record FreshBatches(PartitionLog log, LeaderEpoch epoch, Offset base, Offset end, ByteBuffer batches) {
-    /// To read more from the log costs less than another copy.
+    /// Above this size, reading from the log is cheaper than copying.
     static final int BYTES_MAX = 16 << 10;
 
     /// @param base where the first of them begins
@@ -30,7 +30,7 @@ public record FreshBatches(PartitionLog log, LeaderEpoch epoch, Offset base, Off
         for (var batch : written) {
             bytes += batch.remaining();
         }
-        // The log has given times of its own to the latter, and other checksums.
+        // With log append time, the log has rewritten the timestamps and checksums, so a copy would differ from it.
         if (bytes == 0 || bytes > BYTES_MAX || log.config().stampsAppendTime()) {
             return Optional.empty();
         }
@@ -46,8 +46,8 @@ public record FreshBatches(PartitionLog log, LeaderEpoch epoch, Offset base, Off
         return Optional.of(new FreshBatches(log, epoch, base, new Offset(next), copy.flip()));
     }
 
-    /// These and those that were written before them, which nobody has taken yet; these alone if that is too much or
-    /// something lies between.
+    /// Returns the unsent `former` batches followed by these. Returns only these if the two are not adjacent, or are
+    /// too large together.
     FreshBatches after(FreshBatches former) {
         var bytes = former.batches.remaining() + batches.remaining();
         if (!former.isOf(log, epoch) || !former.end.equals(base) || bytes > BYTES_MAX) {
@@ -60,12 +60,12 @@ public record FreshBatches(PartitionLog log, LeaderEpoch epoch, Offset base, Off
         return new FreshBatches(log, epoch, former.base, end, both);
     }
 
-    /// Whether the log still holds them: only another leader's epoch can have taken them off.
+    /// Returns whether the batches are from this log and epoch, and so still in it: only a new epoch can truncate them.
     public boolean isOf(PartitionLog asked, LeaderEpoch askedEpoch) {
         return log.equals(asked) && epoch.equals(askedEpoch);
     }
 
-    /// Whether they are what comes next for a follower whose log ends there.
+    /// Returns whether the batches begin at the follower's log end and fit into `bytesMax`.
     public boolean continues(Offset followerEnd, int bytesMax) {
         return base.equals(followerEnd) && batches.remaining() <= bytesMax;
     }

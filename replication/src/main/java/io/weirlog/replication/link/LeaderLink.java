@@ -27,18 +27,18 @@ import org.slf4j.LoggerFactory;
 ///            the last partition goes                 idle
 /// ```
 ///
-/// The pause doubles with each failure in a row, up to a bound, less a random part, so that the followers of a broker
-/// that comes back do not all come at once. The count starts again once a stream has worked for as long as that bound:
-/// a stream that breaks at the same message each time has delivered others before it.
+/// The reconnect backoff doubles with each consecutive failure, up to a bound. Jitter keeps the followers of a
+/// restarted broker from all reconnecting at once. The backoff resets only after a stream has worked for as long as
+/// that bound, because a stream that always breaks at the same message still delivers earlier ones.
 ///
-/// All of it happens in the outbox, one thing after the other.
+/// All state changes run one at a time in the outbox.
 public final class LeaderLink {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLink.class);
-    /// Less credit is given back only beside something else that is said, and now and then. An eighth of what a
-    /// leader's broker may have under way, so that it never waits for it.
+    /// This much credit is returned at once; less goes with other messages or at a tick. It is an eighth of the
+    /// leader's window, so that the leader does not run out of credit.
     private static final long CREDIT_BYTES_MIN = 512 << 10;
 
-    /// Not even that for less: the leader's broker would have as much to do with it as with the acknowledgement.
+    /// The least credit that is added to other messages. It costs the leader as much work as an acknowledgement.
     private static final long CREDIT_BESIDE_BYTES_MIN = 256 << 10;
 
     /// Half of what a leader's broker may have in flight.
@@ -144,7 +144,7 @@ public final class LeaderLink {
         this.outbox = new Outbox<>(executor, this::run);
     }
 
-    // By any thread.
+    // Called on any thread.
 
     /// Lets a partition follow over this link from now on. It is told when there is a stream.
     public void attach(TopicPartition partition, User user, long nowMillis) {
@@ -158,7 +158,7 @@ public final class LeaderLink {
         }));
     }
 
-    /// The user hears no more once this has come about; what has reached it meanwhile it has to tell by the session.
+    /// Detaches the user asynchronously. Messages may still reach it meanwhile, and it must filter them by session.
     public void detach(TopicPartition partition, User user) {
         outbox.put(new Step.Task(() -> {
             if (users.remove(partition, user) && users.isEmpty()) {
@@ -222,7 +222,7 @@ public final class LeaderLink {
         }
     }
 
-    /// What one partition makes of its news must not end the link for all.
+    /// Runs a task so that a failure in one partition's callback does not end the link for all.
     private void guarded(Runnable task) {
         try {
             task.run();
@@ -239,7 +239,7 @@ public final class LeaderLink {
         batch.clear();
     }
 
-    /// If that fails nobody knows what the leader got: all partitions begin anew on another stream.
+    /// Sends the messages. After a failure it is unknown which ones arrived, so all partitions restart on a new stream.
     private void send(Connection open, Outbound<ToLeader> outbound, List<ToLeader> messages) {
         try {
             outbound.send(messages);

@@ -15,7 +15,7 @@ public final class LeaderLinks implements AutoCloseable {
     private final Supplier<RandomGenerator> random;
     private final Map<BrokerId, LeaderLink> links = new ConcurrentHashMap<>();
 
-    /// @param random for pauses that have to differ between brokers
+    /// @param random supplies the jitter of the reconnect backoff
     public LeaderLinks(
             ReplicaTransport transport, LeaderLink.Timing timing, Executor executor, Supplier<RandomGenerator> random) {
         this.transport = transport;

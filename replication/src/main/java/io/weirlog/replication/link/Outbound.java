@@ -4,7 +4,7 @@ import java.util.List;
 
 /// This broker's half of a stream. Used by one thread at a time. What is sent after the stream has ended is dropped.
 public interface Outbound<M> {
-    /// Sends messages in this order; those that say the same of several partitions may travel together.
+    /// Sends the messages in order. Messages of the same kind for several partitions may be combined.
     void send(List<M> messages);
 
     /// Ends the stream; the other broker is told why.

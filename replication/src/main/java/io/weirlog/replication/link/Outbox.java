@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What is to be done on a stream: put in by any thread, done by one at a time in the order in which it was put, all
-/// that has come meanwhile at once.
+/// The work queue of a stream. Any thread may add messages. One thread at a time processes them in order, taking all
+/// queued messages as one batch.
 ///
-/// A message with a key replaces the one that waits under that key. So a slow stream holds at most one
-/// acknowledgement, one watermark and one offer of each partition, however fast they change. The new message goes
-/// to the end: an offer of more records counts only after the start of the session that was put in between. All
-/// other messages answer something that the other side has said, which it does only as fast as it is read.
+/// A message with a key replaces the queued message with that key. So a slow stream holds at most one acknowledgement,
+/// one watermark and one offer for each partition, however fast they change. The new message moves to the end, because
+/// an offer must follow any session start that was queued in between. All other messages answer the peer, so their
+/// number is limited by the rate at which its messages are read.
 final class Outbox<M> {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
     /// The quick executor may borrow a shard's thread. Its partitions wait meanwhile, and other shards could
@@ -35,7 +35,7 @@ final class Outbox<M> {
 
     private LinkedHashMap<Object, M> waiting = new LinkedHashMap<>();
     private boolean running;
-    /// Whoever saw last that there will be a run, if it has not begun.
+    /// The thread that last scheduled a run; null once the queue has been drained.
     private @Nullable Thread scheduledBy;
 
     /// For work that never blocks.
@@ -45,7 +45,7 @@ final class Outbox<M> {
 
     /// @param patient does the work while it may block, and takes over a long or blocking run from `quick`
     /// @param mayBlock must be true before a message is put in whose work may block
-    /// @param work may throw only where it cannot go on: what it was given is lost then
+    /// @param work should throw only if it cannot continue, because the messages passed to it are then lost
     Outbox(Executor quick, Executor patient, BooleanSupplier mayBlock, Consumer<List<M>> work) {
         this.quick = quick;
         this.patient = patient;
@@ -57,12 +57,12 @@ final class Outbox<M> {
         put(new Object(), message, (former, latter) -> latter);
     }
 
-    /// @param merge makes one of what waits under the key and what comes
+    /// @param merge combines the queued message of this key with the new one
     void put(Object key, M message, BinaryOperator<M> merge) {
         put(key, message, merge, true);
     }
 
-    /// Puts a message in that has time until another one comes, or [#hurry] is called.
+    /// Queues a message without scheduling a run. It waits for another message's run, or for [#hurry].
     void putWithTime(Object key, M message, BinaryOperator<M> merge) {
         put(key, message, merge, false);
     }
@@ -77,7 +77,7 @@ final class Outbox<M> {
         }
     }
 
-    /// Sees that what has time goes now.
+    /// Schedules a run for the deferred messages.
     void hurry() {
         lock.lock();
         try {
@@ -117,8 +117,8 @@ final class Outbox<M> {
         }
     }
 
-    /// A run that has not begun may have to wait for what its thread is at: another thread takes care of it too.
-    /// Under the lock.
+    /// Returns whether a run is active or this thread has scheduled one. Otherwise the caller must schedule one: a run
+    /// that another thread scheduled may be stuck behind that thread's current work. Requires the lock.
     private boolean isTakenCareOf() {
         if (running || Thread.currentThread().equals(scheduledBy)) {
             return true;
@@ -151,7 +151,7 @@ final class Outbox<M> {
         }
     }
 
-    /// The run goes on there, so no other begins meanwhile.
+    /// Continues the run on the patient executor. It still counts as running, so no other run begins meanwhile.
     private boolean handOver(List<M> messages) {
         try {
             patient.execute(() -> drain(messages, true));

@@ -3,8 +3,8 @@ package io.weirlog.replication.link;
 import io.weirlog.replication.core.TokenBucket;
 import java.util.function.LongSupplier;
 
-/// `reassignment.bytes.per.second`: what this broker sends to replicas that are being added, over all streams together.
-/// Those in sync are not throttled. Thread-safe.
+/// Enforces `reassignment.bytes.per.second`, the total rate at which this broker sends to replicas that are being
+/// added. In-sync replicas are not throttled. Thread-safe.
 public final class ReassignmentThrottle {
     private static final long KEPT_MILLIS = 200;
 
@@ -20,7 +20,7 @@ public final class ReassignmentThrottle {
         bucket = new TokenBucket(bytesPerSecond, KEPT_MILLIS, nanoTime.getAsLong());
     }
 
-    /// All bytes that may be sent by now.
+    /// Takes the whole accrued allowance, in bytes.
     synchronized long take() {
         return bucket.take(nanoTime.getAsLong());
     }

@@ -26,16 +26,15 @@ public interface ReplicaTransport {
         };
     };
 
-    /// A timer for what streams have to say a few milliseconds later. Where one of the transport's own threads asks,
-    /// that
-    /// thread does it: it is awake more often than others, and has the connections.
+    /// Returns a timer for messages that streams delay by a few milliseconds. A task that a transport thread schedules
+    /// runs on that thread, which is awake more often than others and owns the connections.
     ///
-    /// @param otherwise for whoever else asks
+    /// @param otherwise the timer for all other threads
     default DelayedTasks timer(DelayedTasks otherwise) {
         return otherwise;
     }
 
-    /// Opens a stream to the broker of some leaders. Does not wait for it: if it cannot be had, it ends.
+    /// Opens a stream to a leader's broker without blocking. If the connection fails, the listener sees the stream end.
     Outbound<ToLeader> connect(BrokerId leader, Listener listener);
 
     /// Asks another replica for batches that this broker's copy has lost; see
@@ -46,15 +45,15 @@ public interface ReplicaTransport {
         return CompletableFuture.completedFuture(new RepairAnswer.Unavailable());
     }
 
-    /// Told of what comes, by one thread at a time, in order.
+    /// Receives a stream's events in order, on one thread at a time.
     interface Listener {
-        /// Whoever is told owns the memory of the batches.
+        /// Delivers a message. The listener takes ownership of the batches' memory.
         void received(FromLeader message);
 
         /// Nothing new has come, but the stream lives.
         void heartbeat();
 
-        /// The last call.
+        /// Reports the end of the stream. No calls follow.
         void ended(String why);
     }
 }

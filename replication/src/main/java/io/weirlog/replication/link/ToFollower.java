@@ -5,7 +5,7 @@ import io.weirlog.log.LogSlice;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.StreamSession;
 
-/// What a leader's broker says on a stream.
+/// A message that a leader's broker sends on a stream.
 public sealed interface ToFollower {
     /// Anything but batches.
     record Say(TopicPartition partition, LeaderMessage message) implements ToFollower {}
@@ -14,6 +14,6 @@ public sealed interface ToFollower {
     record Log(TopicPartition partition, StreamSession session, LogSlice slice, LeaderMessage.Progress progress)
             implements ToFollower {}
 
-    /// Nothing new.
+    /// Shows that an idle stream is alive.
     record Heartbeat() implements ToFollower {}
 }

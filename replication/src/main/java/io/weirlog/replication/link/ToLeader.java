@@ -3,10 +3,10 @@ package io.weirlog.replication.link;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.core.FollowerMessage;
 
-/// What a follower's broker says on a stream.
+/// A message that a follower's broker sends on a stream.
 public sealed interface ToLeader {
     record Say(TopicPartition partition, FollowerMessage message) implements ToLeader {}
 
-    /// So many bytes of batches have been dealt with.
+    /// Returns credit for this many bytes of processed batches.
     record Credit(long bytes) implements ToLeader {}
 }

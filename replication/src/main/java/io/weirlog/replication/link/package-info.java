@@ -1,7 +1,7 @@
-/// Streams between brokers: what the partitions of two brokers say to each other.
+/// The replication streams between brokers. One stream carries all partitions that one broker follows from another.
 ///
-/// A [LeaderLink] is this broker's end of the stream to a broker that leads partitions which this one follows; a
-/// [FollowerStream] is the other end. Which bytes they become is the [ReplicaTransport]'s affair.
+/// A [LeaderLink] is the follower's end of a stream, and a [FollowerStream] is the leader's end. The [ReplicaTransport]
+/// encodes and carries the messages.
 @NullMarked
 package io.weirlog.replication.link;
 

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the appends of a partition to its role, all of a turn at once, and tells when none waits any more.
+/// Collects a partition's appends during a turn and passes them to the leader role together. It also signals when no
+/// append is pending.
 ///
 /// For the owner thread.
 final class AppendTurn {
@@ -50,7 +51,7 @@ final class AppendTurn {
         signalIfQuiet();
     }
 
-    /// The partition has stopped.
+    /// Refuses the collected appends after the partition has stopped.
     void refuse() {
         collected.forEach(command -> command.refuse(refusal()));
         collected.clear();
@@ -84,7 +85,7 @@ final class AppendTurn {
         signalIfQuiet();
     }
 
-    /// To be called when somebody may have been answered.
+    /// Call this after any step that may have answered an append.
     void signalIfQuiet() {
         if (quiet != null && !hasWaiters()) {
             quiet.complete(null);

@@ -1,14 +1,15 @@
 package io.weirlog.replication.partition;
 
-/// What another broker sent that was refused. None of it harms a partition; all of it is worth a look.
+/// The kinds of invalid input from other brokers. Such input is refused and harms no partition, but operators should
+/// investigate it.
 public enum BadInput {
     /// A stream from a broker of another cluster, or one that is not known, or meant for another node.
     STREAM,
-    /// A message that cannot be, or not at its place: the stream is closed.
+    /// A malformed or out-of-order message. The stream is closed.
     MESSAGE,
-    /// More credit than there are bytes under way: the stream is closed.
+    /// Credit for more bytes than are in flight. The stream is closed.
     CREDIT,
-    /// An opening by a former life of a broker, or by one that has no replica, if it keeps coming.
+    /// Repeated `Open` messages with a stale broker epoch, or from a broker that has no replica.
     OPENING,
     /// An acknowledgement beyond the log's end, or one that goes back.
     ACKNOWLEDGEMENT,

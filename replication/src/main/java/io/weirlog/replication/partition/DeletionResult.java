@@ -2,7 +2,7 @@ package io.weirlog.replication.partition;
 
 import io.weirlog.common.Offset;
 
-/// What became of the wish that the records before an offset be deleted.
+/// The outcome of a request to delete the records before an offset.
 public sealed interface DeletionResult {
     /// The partition begins there now: durably on this broker, or in the metadata if it is tiered.
     record Begins(Offset logStart) implements DeletionResult {}
@@ -33,7 +33,7 @@ public sealed interface DeletionResult {
 
     record ShuttingDown() implements DeletionResult {}
 
-    /// What a partition answers that this broker does not lead.
+    /// Returns the result for a partition that this broker does not lead.
     static DeletionResult withoutLeader(PartitionView view) {
         return switch (view) {
             case PartitionView.Opening _, PartitionView.Leading _, PartitionView.Following _ -> new NotLeader();

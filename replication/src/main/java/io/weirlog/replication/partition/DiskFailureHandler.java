@@ -29,11 +29,10 @@ import org.slf4j.LoggerFactory;
 /// its log may be elsewhere (L10)      another replica leads, and nobody counts on this one
 /// ```
 ///
-/// However it went out of service, it asks to be left out of the in-sync set (see [IsrSelfRemoval]). While it
-/// waits for room, retention, compaction and the leader's deletions continue. A log whose write has failed is
-/// reopened for that.
+/// In each case the replica asks to leave the in-sync set (see [IsrSelfRemoval]). While it waits for room, retention,
+/// compaction and the leader's deletions continue. A log whose write has failed is reopened for that.
 ///
-/// For the owner thread, but for [#mayFreeRoom].
+/// Only the owner thread may call it, except for methods that say otherwise, such as [#mayFreeRoom].
 public final class DiskFailureHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DiskFailureHandler.class);
     /// How long a damaged replica delays the start of its broker, if the controller does not let it leave.
@@ -49,9 +48,9 @@ public final class DiskFailureHandler {
     private final PublishedView published;
     private final IsrSelfRemoval selfRemoval;
     private @Nullable Repair repair;
-    /// It is out of service until its disk has room again.
+    /// Whether the replica is out of service until its disk has room again.
     private volatile boolean awaitsRoom;
-    /// What it has to write at once when it resumes.
+    /// The number of bytes that the replica must write as soon as it resumes.
     private long awaitedBytes;
 
     /// When it stopped for lack of room, or last began to follow without room.
@@ -76,8 +75,8 @@ public final class DiskFailureHandler {
 
     // Going out of service.
 
-    /// The log is damaged: `replaced` is run once nobody counts on this replica any more, and is to end in
-    /// [PartitionHost#open] or here again (L3).
+    /// Stops a replica with a damaged log. `replaced` runs once the replica is neither in sync nor eligible, and must
+    /// lead to [PartitionHost#open] or to another call of this method (L3).
     public void stopUntilReplaced(Runnable replaced) {
         repair = new Repair(selfRemoval::isThrough, replaced, services.nowMillis());
         host.stop("its log is damaged and offline until its records can come from its leader");
@@ -101,7 +100,7 @@ public final class DiskFailureHandler {
         log.letGo().ifPresent(damaged -> host.closeForRepair(damaged, suspect));
     }
 
-    /// Whether the controller has taken this replica out of the complete ones at its request.
+    /// Returns whether the controller has removed this replica from the in-sync and eligible sets at its request.
     boolean hasLeft() {
         return selfRemoval.isThrough(host.assignment());
     }
@@ -117,7 +116,7 @@ public final class DiskFailureHandler {
         log.endedAt(end);
     }
 
-    /// @param open is to end in [PartitionHost#open], or in another outage
+    /// @param open must lead to [PartitionHost#open], or to another outage
     void resume(Runnable open) {
         repair = null;
         published.publish(new PartitionView.Opening());
@@ -149,10 +148,10 @@ public final class DiskFailureHandler {
                 && assignment.hasCompleteBesides(services.self());
     }
 
-    /// Another partition has met a failure of the disk.
+    /// Stops this partition if its log is in `folder`, where another partition has hit a disk failure.
     public void directoryFailed(Path folder) {
         var isThere = log.current().filter(openLog -> openLog.directory().startsWith(folder));
-        // One that waits for room would wait for ever.
+        // This includes a replica that waits for room, which would otherwise wait for ever.
         if (isThere.isPresent() && (!published.isFailed() || awaitsRoom) && !published.isClosed()) {
             awaitsRoom = false;
             host.stop(PartitionView.Failed.DIRECTORY_FAILED);
@@ -169,8 +168,8 @@ public final class DiskFailureHandler {
         host.stop(message);
     }
 
-    /// After a sync that failed nobody knows what is on the disk (L6), on a full one too; a write that found no room
-    /// has only not been done.
+    /// Handles an I/O failure of the log. After a failed sync the contents of the disk are unknown (L6), even if the
+    /// cause is a full disk. A write that failed for lack of room is recoverable.
     void storageFailed(IOException failure) {
         var openLog = log.current();
         var hasStopped = published.isFailed();
@@ -198,7 +197,7 @@ public final class DiskFailureHandler {
         services.failures().failed(failed, failure);
     }
 
-    /// How the JVM reports a mapped page that cannot be read or written, if the log has not dealt with it.
+    /// Handles the error that the JVM throws when a mapped page cannot be read or written, if the log did not catch it.
     void pageUnreadable(InternalError failure) {
         log.current()
                 .ifPresentOrElse(
@@ -249,7 +248,7 @@ public final class DiskFailureHandler {
         }
     }
 
-    /// The leader's log start comes only over the stream.
+    /// Follows the leader even without room, because its log start arrives only over the replication stream.
     private void followWithoutRoom() {
         var nowMillis = services.nowMillis();
         if (awaitsRoom
@@ -266,7 +265,8 @@ public final class DiskFailureHandler {
         roles.end(AppendResult.UnknownCause.STORAGE_FAILED, "its disk is full");
     }
 
-    /// To be called whenever the partition has stopped or the metadata say something new of it.
+    /// Asks to leave the in-sync set if the partition has failed. Call this after it stops and after each metadata
+    /// change.
     void leaveIfFailed() {
         if (!published.isFailed()) {
             return;
@@ -289,7 +289,8 @@ public final class DiskFailureHandler {
         leaveIfFailed();
     }
 
-    /// As what it is by then. If it was elected meanwhile no better one was left, and leading rarely takes room.
+    /// Resumes in the role that the metadata now assign. A leader usually resumes without room: its election means that
+    /// no better replica was left, and leading rarely needs disk space.
     private void resumeIfThereIsRoom() {
         var current = log.current();
         if (!awaitsRoom || current.isEmpty() || !published.isFailed() || roles.isLogBusy()) {

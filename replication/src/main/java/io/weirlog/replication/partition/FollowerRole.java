@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Another broker leads the partition and this one keeps a copy.
+/// The role of a replica that copies another broker's log. It carries out the effects of its `FollowerPartition`.
 ///
 /// A role that begins while the replica is out of service for lack of room takes no batches. It only deletes what the
 /// leader has deleted, which may be the way to get room.
@@ -60,8 +60,8 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     /// The offset of a start-over that waits for the store. The inbox is paused meanwhile.
     private Optional<Offset> awaitedStart = Optional.empty();
 
-    /// @param assignment with a leader
-    /// @param lastSession that no attempt of this replica to follow has the number of
+    /// @param assignment must name a leader
+    /// @param lastSession new sessions of this replica are numbered after this one
     FollowerRole(
             RoleContext host,
             HostServices services,
@@ -100,7 +100,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
             step(new FollowerEvent.OutOfRoom());
         }
         try {
-            // What may not have been noted when the log was cut.
+            // An earlier truncation may have failed to save the lowered watermark.
             noteCut();
         } catch (SystemLimitException e) {
             host.limitReached(e);
@@ -121,7 +121,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         return follower.isFollowing();
     }
 
-    // From the link, by any thread.
+    // Called by the link, on any thread.
 
     @Override
     public void connected() {
@@ -181,8 +181,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void end(AppendResult.UnknownCause cause, String message) {
-        // Otherwise the leader takes it for a follower as long as the stream lasts, and wants it in the in-sync
-        // set.
+        // Otherwise the leader keeps the session for as long as the stream lasts, and wants this replica in sync.
         link.say(assignment.id(), new FollowerMessage.Close(follower.session()));
         link.detach(assignment.id(), this);
         inbox.clear();
@@ -231,7 +230,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                         from,
                         follower.highWatermark());
             case FollowerEffect.NoteDroppedDeletes(var end) -> {
-                // A leader of version 0.1.0 does not say what it lacks, not even of a log that is not compacted.
+                // A leader of version 0.1.0 does not report its dropped deletes, even for a log that is not compacted.
                 if (log.config().wasCompacted()) {
                     log.compaction().deletes().noteUpTo(end);
                 }
@@ -346,12 +345,13 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                 .orElse(leaderStart);
     }
 
-    /// The log has been cut: no note of its watermark may reach beyond its end.
+    /// Lowers the saved watermark to the log end after a truncation.
     private void noteCut() throws IOException {
         services.watermarks().cut(assignment.id(), log);
     }
 
-    /// The machine has no further effect after one that ends up here.
+    /// Runs the step on a disk thread and pauses the inbox meanwhile. The effect that leads here is always the last of
+    /// its list.
     private void runOnDisk(String what, LogWork.Step step) {
         LogWork.Step resuming = () -> {
             var next = step.run();

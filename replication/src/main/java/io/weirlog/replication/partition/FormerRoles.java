@@ -6,13 +6,14 @@ import io.weirlog.replication.core.StreamSession;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What the roles that a partition had have left for the next ones. For the owner thread.
+/// The state that a partition's ended roles pass on to later ones. For the owner thread.
 final class FormerRoles {
     private StreamSession lastSession;
-    /// Of the latest role that led. This broker may lead again in the same epoch, and answers may still come.
+    /// The state machine of the latest leader role. This broker may lead again in the same epoch, and answers to its
+    /// proposals may still arrive.
     private @Nullable LeaderPartition leader;
 
-    /// @param lastSession that no attempt of this replica to follow has the number of
+    /// @param lastSession new sessions of this replica are numbered after this one
     FormerRoles(StreamSession lastSession) {
         this.lastSession = lastSession;
     }
@@ -25,7 +26,7 @@ final class FormerRoles {
         leader = machine;
     }
 
-    /// Of all attempts to follow.
+    /// Returns the newest session of all former follower roles.
     StreamSession lastSession() {
         return lastSession;
     }

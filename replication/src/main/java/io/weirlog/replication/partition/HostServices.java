@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// What all partitions of a broker share.
+/// The services that all partitions of a broker share.
 ///
-/// @param lagMax `replica.lag.time.max.ms`: who was not caught up for longer leaves the in-sync set
+/// @param lagMax `replica.lag.time.max.ms`: a follower that lags for longer leaves the in-sync set
 public record HostServices(
         BrokerId self,
         ReplicationClock clock,

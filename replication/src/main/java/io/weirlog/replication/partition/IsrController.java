@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The controller, as far as leaders have to do with it.
+/// The requests that replicas send to the controller.
 public interface IsrController {
-    /// Changes in one request, at most.
+    /// The maximum number of changes in one request.
     int CHANGES_MAX = 1_000;
 
-    /// Nobody decides: every outcome is unknown. For brokers whose partitions have one replica each.
+    /// A stub that reports every outcome as unknown, for brokers whose partitions have one replica each.
     IsrController NONE = changes -> CompletableFuture.completedFuture(
             changes.stream().map(change -> (Result) new Result.Unknown()).toList());
 

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// Gathers what leaders ask of the controller: while one request is under way, all that comes shares the next.
+/// Batches in-sync set proposals to the controller. Proposals that arrive while a request is in flight share the next.
 ///
-/// Each partition has at most one proposal under way, which bounds the queue.
+/// Each partition has at most one proposal in flight, which bounds the queue.
 public final class IsrProposals {
     private final IsrController controller;
-    /// Held for moments, by shards and by whoever completes requests.
+    /// Held briefly, by shards and by the threads that complete requests.
     private final ReentrantLock lock = new ReentrantLock();
 
     private final List<Waiting> waiting = new ArrayList<>();

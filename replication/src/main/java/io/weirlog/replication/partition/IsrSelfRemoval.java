@@ -37,7 +37,7 @@ final class IsrSelfRemoval {
         this.self = self;
     }
 
-    /// What to ask the controller for now, if anything.
+    /// Returns the proposal to send to the controller now, if any.
     Optional<IsrProposal> ask(PartitionAssignment assignment, long nowMillis) {
         var metadata = assignment.metadata();
         var epoch = metadata.partitionEpoch();
@@ -92,7 +92,7 @@ final class IsrSelfRemoval {
         }
     }
 
-    /// Whether the replica has left, and these metadata know.
+    /// Returns whether the removal was granted and this assignment already reflects it.
     boolean isThrough(PartitionAssignment assignment) {
         var metadata = assignment.metadata();
         return leftInEpoch.isPresent()

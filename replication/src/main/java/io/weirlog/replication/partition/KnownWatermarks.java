@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves the partitions' high watermarks periodically, one file for each data directory, and knows those of the former
-/// life until their logs are open.
+/// Checkpoints the partitions' high watermarks periodically, in one file for each data directory. It keeps the values
+/// from before the restart until their logs are open.
 ///
 /// Records below a watermark are committed for good, so an old value is as true as a new one, as long as the log still
 /// holds what it held then. A log that lost its end and grew again with other records does not. Therefore:
@@ -39,18 +39,18 @@ public final class KnownWatermarks {
     private final Storage storage;
     private final Map<Path, Directory> folders = new ConcurrentHashMap<>();
 
-    /// What is known of the partitions in one data directory.
+    /// The watermarks of the partitions in one data directory.
     private final class Directory {
         private final Path path;
-        /// Guarded by this object, for moments only: owners of partitions ask, also for those on other disks.
+        /// Guarded by this object, which must be held only briefly: shards of other disks take it too.
         private final Map<TopicPartition, Offset> known;
-        /// The watermarks of the former life whose logs have not been opened yet. Guarded by this object.
+        /// The watermarks from before the restart whose logs have not been opened yet. Guarded by this object.
         private final Map<TopicPartition, Offset> former;
         /// Partitions for which the file may hold more than [#known] does. Guarded by this object.
         private final Set<TopicPartition> lowered = new HashSet<>();
-        /// Held while the disk works.
+        /// Held while the file is written.
         private final ReentrantLock writing = new ReentrantLock();
-        /// What the file holds; null if nobody knows. Under the lock for writing.
+        /// The contents of the file; null if they are unknown. Guarded by `writing`.
         private @Nullable Map<TopicPartition, Offset> written;
 
         Directory(Path path, Map<TopicPartition, Offset> known) {
@@ -74,7 +74,7 @@ public final class KnownWatermarks {
             return get(id);
         }
 
-        /// @return whether the file may hold more than that
+        /// @return whether the file may hold a higher watermark than the known one
         synchronized boolean lower(TopicPartition id, Offset end) {
             if (get(id).isAfter(end)) {
                 known.put(id, end);
@@ -99,8 +99,9 @@ public final class KnownWatermarks {
             known.keySet().stream().filter(id -> !ids.contains(id)).toList().forEach(this::forget);
         }
 
-        /// An owner whose log was cut meanwhile comes after this, and sees what is to be written. Nothing is
-        /// lowered here: the file may tell of more, and only the owner takes that back.
+        /// Raises the known watermarks to those of the views. An owner that truncates its log meanwhile gets the
+        /// monitor afterwards, and sees the value that will be written. Only the owner lowers a watermark, because the
+        /// file may hold the higher one.
         ///
         /// @return whether a watermark has risen
         synchronized boolean note(Map<TopicPartition, Supplier<PartitionView>> views) {
@@ -125,7 +126,7 @@ public final class KnownWatermarks {
             try {
                 var noted = copy();
                 if (!noted.equals(written)) {
-                    // Until it is there, nobody knows which of the two the file holds.
+                    // If the write fails, the file may hold the old or the new contents.
                     written = null;
                     HighWatermarkCheckpoint.write(storage, path, noted);
                     written = noted;
@@ -149,7 +150,7 @@ public final class KnownWatermarks {
         for (var folder : directories.online()) {
             try {
                 result.folders.put(folder, result.new Directory(folder, HighWatermarkCheckpoint.read(storage, folder)));
-                // The former life may have died between the rename and the sync. Its older file must not come back.
+                // The previous run may have crashed between the rename and the sync. The older file must not come back.
                 storage.syncDirectory(folder);
             } catch (LogOpenException e) {
                 throw e;
@@ -161,8 +162,8 @@ public final class KnownWatermarks {
         return result;
     }
 
-    /// The watermark that the former life saved, until the log has been opened. A missing log is placed anew, so it
-    /// may have been in another data directory.
+    /// Returns the watermark saved before the restart, until the log has been opened. It also searches the other data
+    /// directories, because a missing log may have been placed in a new one.
     ///
     /// @param directory of the log
     public Optional<Offset> ofFormerLife(TopicPartition id, Path directory) {
@@ -220,12 +221,13 @@ public final class KnownWatermarks {
         of(log).forget(id);
     }
 
-    /// Forgets all other partitions, for they have nothing here any more.
+    /// Forgets the watermarks of all other partitions, which no longer have a log on this broker.
     public void keepOnly(Set<TopicPartition> ids) {
         folders.values().forEach(folder -> folder.keepOnly(ids));
     }
 
-    /// Notes where the partitions of a data directory are now. Those that serve nobody stay as they were noted.
+    /// Checkpoints the current watermarks of a data directory. Partitions that are not in service keep their old
+    /// values.
     ///
     /// @return whether a watermark has risen
     public boolean write(Path path, Map<TopicPartition, Supplier<PartitionView>> views) throws IOException {
@@ -235,7 +237,7 @@ public final class KnownWatermarks {
         return hasRisen;
     }
 
-    /// The view first, then the log: if the log is cut in between, what is noted is within it all the same.
+    /// Reads the log end after the view, so that the result is within the log even if it is truncated in between.
     private static Optional<Offset> watermark(PartitionView view, Path folder) {
         return switch (view) {
             case PartitionView.Leading leading -> within(leading.log(), leading.highWatermark(), folder);

@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The appends to a partition that this broker leads: writes them, and answers each as soon as the log is as
-/// safe as its acks ask for. On the owner's thread.
+/// Writes the appends of a partition that this broker leads, and answers each once its acks are satisfied. For the
+/// owner thread.
 final class LeaderAppends {
     private static final int PENDING_APPENDS_MAX = 100_000;
     private static final int WRITTEN_MAX = 1_000;
@@ -42,19 +42,19 @@ final class LeaderAppends {
     private final SearchQueue searches;
     private final PendingAppends awaitingLocal = new PendingAppends(PENDING_APPENDS_MAX);
     private final PendingAppends awaitingHighWatermark = new PendingAppends(PENDING_APPENDS_MAX);
-    /// Writes that the watermark has not passed; not all of them if there are very many.
+    /// The writes that the watermark has not passed yet, for the latency metric. At most `WRITTEN_MAX` are tracked.
     private final ArrayDeque<Written> written = new ArrayDeque<>();
 
     private record Written(Offset end, long nanos) {}
 
-    /// What has just been written, and from where on, until its memory is given back.
+    /// The batches of the latest write and their base offset. Valid only until their memory is released.
     private List<ByteBuffer> latest = List.of();
 
     private Offset latestBase = Offset.ZERO;
 
-    /// @param leader asked only: its events are the role's affair
-    /// @param transactions lets in what belongs to one
-    /// @param appended run after each write, which [#fresh] has meanwhile
+    /// @param leader only queried here; the role sends it all events
+    /// @param transactions admits transactional batches and markers
+    /// @param appended runs after each write, while [#fresh] still returns the written batches
     LeaderAppends(
             RoleContext host,
             HostServices services,
@@ -72,7 +72,7 @@ final class LeaderAppends {
         this.searches = new SearchQueue(services.clock()::nanoTime, this::answerRepeated);
     }
 
-    /// Refuses what is too late, unexpected or too much, and writes the rest in this order, at once.
+    /// Refuses the appends that fail a check, and writes the others in order with one log append.
     void append(List<AppendCommand> collected, PartitionMetadata metadata) {
         var nowNanos = services.clock().nanoTime();
         var plan = admit(collected, metadata, nowNanos);
@@ -80,7 +80,7 @@ final class LeaderAppends {
         try {
             isWritten = plan.accepted().isEmpty() || write(plan.accepted(), nowNanos);
         } finally {
-            // Nobody else knows of them, if something was thrown.
+            // Answer the duplicates even after an exception, because they are not in any queue yet.
             if (!isWritten) {
                 plan.repeated().forEach(repeated -> repeated.abandon(failedWrite("the log failed")));
             }
@@ -149,8 +149,8 @@ final class LeaderAppends {
         return command.transaction().filter(MarkerAppend.class::isInstance).isPresent();
     }
 
-    /// Answers as the first one was or will be: once that is as safe as the acks ask for. It was appended, so that it
-    /// cannot be said not to be there, however little time or room is left to wait.
+    /// Answers a duplicate once its original satisfies the acks. If the original is in the log, a timeout or a full
+    /// queue makes the outcome unknown, never "not appended".
     private void answerRepeated(AppendPlan.Repeated repeated) {
         var command = repeated.command();
         if (repeated.end().isAfter(log.logEndOffset())) {
@@ -178,7 +178,7 @@ final class LeaderAppends {
         awaitingHighWatermark.completeUpTo(leader.highWatermark(), leader.inSyncCount());
     }
 
-    /// False if that failed: then the partition has stopped.
+    /// Writes the batches and releases their memory. Returns false if the write failed, which stops the partition.
     private boolean write(List<AppendCommand> accepted, long begunNanos) {
         try {
             return tryWrite(accepted, begunNanos);
@@ -215,7 +215,8 @@ final class LeaderAppends {
         return true;
     }
 
-    /// Lets those wait that are in the log, and turns the others away, for which no file could be opened.
+    /// Queues the written appends for acknowledgement. Refuses the rest, which the limit on open files kept out of the
+    /// log.
     private void written(List<AppendCommand> accepted, Offset from, long wallMillis, long begunNanos) {
         var base = from;
         var logEnd = log.logEndOffset();
@@ -244,7 +245,7 @@ final class LeaderAppends {
         host.flushIfDue();
     }
 
-    /// What has just been written, for those who follow.
+    /// Returns the batches just written, so that followers can get them without a read of the log.
     Optional<FreshBatches> fresh() {
         return FreshBatches.of(log, leader.epoch(), latestBase, latest);
     }
@@ -275,12 +276,12 @@ final class LeaderAppends {
         transactions.expire(nowNanos);
     }
 
-    /// This broker's own log is as safe as promised up to there.
+    /// Acknowledges the appends with acks=leader up to `end`.
     void safeHere(Offset end) {
         awaitingLocal.completeUpTo(end, 1);
     }
 
-    /// The high watermark has come there.
+    /// Acknowledges the appends with acks=all up to the new high watermark, and records their latency.
     void committed(Offset end) {
         awaitingHighWatermark.completeUpTo(end, leader.inSyncCount());
         var nowNanos = services.clock().nanoTime();
@@ -290,7 +291,7 @@ final class LeaderAppends {
         }
     }
 
-    /// Whoever waits is told that nobody knows.
+    /// Completes waiting appends with an unknown outcome, and refuses those still held for a transaction check.
     void end(AppendResult.UnknownCause cause, String message) {
         searches.drain(new AppendResult.Unknown(cause, message));
         awaitingLocal.drain(pending -> new AppendResult.Unknown(cause, message));

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// This broker leads the partition: feeds those who follow, and says how far the log counts. [LeaderAppends] deals with
-/// those who write.
+/// The role of a replica that leads its partition. It carries out the effects of its `LeaderPartition`: it feeds the
+/// followers and publishes the high watermark. [LeaderAppends] handles the producers.
 final class LeaderRole implements PartitionRole {
     private final RoleContext host;
     private final HostServices services;
@@ -70,7 +70,7 @@ final class LeaderRole implements PartitionRole {
         leader.continueFrom(former);
     }
 
-    /// The first thing that a new leader does.
+    /// Runs the new leader's initial effects.
     void start() {
         run(leader.start());
     }
@@ -111,7 +111,7 @@ final class LeaderRole implements PartitionRole {
         }
     }
 
-    // News.
+    // Events.
 
     @Override
     public void synced() {
@@ -154,7 +154,7 @@ final class LeaderRole implements PartitionRole {
             when isCurrent(stream) -> step(new LeaderEvent.FollowerClosed(follower, close));
             case FollowerMessage.StillFollows answer
             when isCurrent(stream) -> step(new LeaderEvent.FollowerStillFollows(follower, answer));
-            // This role began after the session.
+            // The session was opened before this role began.
             case FollowerMessage.Ack ack -> stream.answer(assignment.id(), NotLeaderReplies.unknownSession(ack));
             case FollowerMessage.StillFollows stale -> {}
             case FollowerMessage.Close stale -> {}
@@ -171,7 +171,7 @@ final class LeaderRole implements PartitionRole {
         return stream.equals(streams.get(stream.follower()));
     }
 
-    /// The log may begin later than before: followers are told.
+    /// Notifies the followers if the log start has changed.
     void logStartMayHaveMoved() {
         var start = LogOutline.of(log).announcedStart();
         if (!start.equals(logStart)) {
@@ -197,7 +197,7 @@ final class LeaderRole implements PartitionRole {
                 case LeaderEffect.SyncLog() -> host.requestSync();
                 case LeaderEffect.AcknowledgeLocal(var end) -> appends.safeHere(end);
                 case LeaderEffect.AnnounceHighWatermark(var end) -> {
-                    // Readers first: an acknowledged record is readable.
+                    // Publish before acknowledging, so that an acknowledged record is always readable.
                     published.announce(end);
                     appends.committed(end);
                     published.wakeReaders(end);
@@ -253,7 +253,7 @@ final class LeaderRole implements PartitionRole {
                                     BadInput.OPENING,
                                     "broker " + follower + " as a follower of " + host.name() + ": "
                                             + refused.reason());
-                // These happen to everybody while metadata travel.
+                // These refusals are normal while a metadata change propagates.
                 case NOT_LEADER, STALE_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OUT_OF_RANGE -> {}
             }
         }
@@ -271,7 +271,7 @@ final class LeaderRole implements PartitionRole {
         return switch (outcome) {
             case IsrController.Result.Altered(var epoch, var partitionEpoch)
             when epoch.equals(proposal.leaderEpoch()) -> new LeaderEvent.IsrAltered(proposal.number(), partitionEpoch);
-            // It was granted and somebody else leads by now: the metadata are about to say so.
+            // Granted, but the leader epoch has changed since. The metadata will show that soon.
             case IsrController.Result.Altered elsewhere -> new LeaderEvent.IsrRefused(proposal.number(), true);
             case IsrController.Result.Refused(var overtaken) ->
                 new LeaderEvent.IsrRefused(proposal.number(), overtaken);
@@ -284,7 +284,7 @@ final class LeaderRole implements PartitionRole {
         step(answer);
     }
 
-    /// The machine that decides goes on in the next role of the same epoch.
+    /// Saves the state machine, so that a later leader role in the same epoch can continue from it.
     @Override
     public void leaveTo(FormerRoles former) {
         former.led(leader);

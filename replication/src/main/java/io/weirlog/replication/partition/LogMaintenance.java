@@ -198,7 +198,7 @@ public final class LogMaintenance {
         resume.run();
     }
 
-    /// The partition is let go.
+    /// Fails a pending deletion when the partition is released.
     void release() {
         if (archiveDeletion != null) {
             archiveDeletion.result().complete(new DeletionResult.NotLeader());
@@ -214,7 +214,7 @@ public final class LogMaintenance {
         }
         var openLog = log.current().orElseThrow();
         var config = openLog.config();
-        // A copy begins where its original does, whatever is to become of it later.
+        // An importing topic must be able to match the start of its source, whatever its cleanup policy.
         if (config.compacted() && !config.deleting() && !config.importing()) {
             return completedFuture(new DeletionResult.OnlyCompacted());
         }
@@ -278,7 +278,7 @@ public final class LogMaintenance {
         return Collections.min(List.of(offset, published.highWatermark(), openLog.logEndOffset()));
     }
 
-    /// Does what compaction or a repair wants done to the log.
+    /// Runs a change of the log on behalf of compaction, a repair or a backfill.
     public void run(OwnerThread.Step step) throws IOException {
         if (roles.isLogBusy()) {
             throw new OwnerBusyException(host.name() + " waits for its disk: the rewrite of its log is postponed");
@@ -291,7 +291,7 @@ public final class LogMaintenance {
         }
     }
 
-    /// What all have who follow at the moment; empty if this broker does not lead.
+    /// Returns the offset that all connected followers have acknowledged; empty if this broker does not lead.
     public Optional<Offset> copiedEnd() {
         return roles.leader().map(LeaderRole::copiedEnd);
     }

@@ -40,7 +40,7 @@ final class LogWork {
         return inFlight;
     }
 
-    /// @param what the step does, to continue "it cannot"
+    /// @param what a verb phrase for messages, which completes "it cannot"
     /// @param release frees the step's memory; runs in any case, on any thread
     void begin(PartitionLog log, String what, Step step, Runnable release) {
         inFlight = true;
@@ -77,7 +77,7 @@ final class LogWork {
         } catch (LogClosedException e) {
             return () -> LOG.debug("{} does not {}: its log was closed", host.name(), what);
         } catch (RuntimeException | VirtualMachineError e) {
-            // Nobody else would learn of it, and the partition would wait for ever.
+            // Without this, the owner would never see the failure, and the partition would wait for ever.
             LOG.error("{} cannot {}", host.name(), what, e);
             return () -> host.stop("it cannot " + what);
         }

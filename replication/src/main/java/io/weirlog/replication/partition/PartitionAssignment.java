@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What the metadata say of a partition that this broker hosts: all that replication ever learns of them.
+/// The metadata of a partition that this broker hosts. Replication learns about the metadata only through this record.
 ///
 /// @param adding replicas that a reassignment adds
 /// @param elections who may lead besides the in-sync replicas
@@ -54,7 +54,7 @@ public record PartitionAssignment(
         this(id, topic, leader, metadata, adding, elections, logConfig, Optional.empty());
     }
 
-    /// A partition that stays where it is.
+    /// Creates the assignment of a partition without a running reassignment.
     public PartitionAssignment(
             TopicPartition id,
             String topic,
@@ -85,7 +85,7 @@ public record PartitionAssignment(
         return leader.equals(Optional.of(broker));
     }
 
-    /// Whether a replica is being added and nobody counts on it yet.
+    /// Returns whether a reassignment is adding the replica, and it is not in sync yet.
     boolean isOnlyAdded(BrokerId replica) {
         return adding.contains(replica) && !metadata.inSync().contains(replica);
     }
@@ -95,7 +95,7 @@ public record PartitionAssignment(
         return metadata.inSync().contains(replica) || elections.eligible().contains(replica);
     }
 
-    /// Whether another replica leads, and this one has to catch up before anybody counts on it.
+    /// Returns whether the partition has a leader, and this replica is neither in sync nor eligible.
     public boolean onlyFollows(BrokerId replica) {
         return leader.isPresent() && !isComplete(replica);
     }
@@ -117,7 +117,7 @@ public record PartitionAssignment(
         return metadata.replicas().stream().anyMatch(other -> !other.equals(replica) && isComplete(other));
     }
 
-    /// Whether nothing has ever happened to the partition, so that it has no records anywhere.
+    /// Returns whether the partition's metadata are unchanged since its creation: both epochs are still 0.
     public boolean isNew() {
         return metadata.partitionEpoch() == 0 && metadata.leaderEpoch().value() == 0;
     }

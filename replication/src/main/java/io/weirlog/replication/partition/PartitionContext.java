@@ -8,16 +8,16 @@ import java.nio.file.Path;
 /// The services that the parts of a [PartitionHost] need from it. All but [#name], [#assignment] and [#later] are for
 /// the owner thread.
 interface PartitionContext {
-    /// The partition's, for people.
+    /// Returns the partition's display name.
     String name();
 
-    /// The newest.
+    /// Returns the newest assignment that the owner has applied.
     PartitionAssignment assignment();
 
-    /// Hands a task to the owner; false if that has ended.
+    /// Submits a task to the owner. Returns false if its shard is closing.
     boolean later(Runnable task);
 
-    /// Stops serving: whoever waits is told that the outcome is unknown.
+    /// Takes the partition out of service. Appends that await an acknowledgement get an unknown outcome.
     void stop(String message);
 
     /// A write or sync of the log has failed.
@@ -29,17 +29,17 @@ interface PartitionContext {
     /// The log was synced.
     void synced();
 
-    /// The role may be what the newest assignment says.
+    /// Wakes the callers that wait for the newest assignment, if it has taken effect.
     void signalIfSettled();
 
-    /// Runs what waits for the log's disk, off the owner's thread.
+    /// Runs a task that blocks on the log's disk, off the owner thread.
     ///
-    /// @throws java.util.concurrent.RejectedExecutionException if all is being closed
+    /// @throws java.util.concurrent.RejectedExecutionException if the broker is shutting down
     void runOnDisk(Path directory, Runnable task);
 
-    /// Closes a damaged log that nobody here uses any more, and has it repaired.
+    /// Closes a damaged log and starts its repair. The caller must no longer use the log.
     void closeForRepair(PartitionLog log, OffsetRange suspect);
 
-    /// Opens the log anew after its disk was full. Nobody here uses it any more.
+    /// Reopens the log after its disk was full. The caller must no longer use the old instance.
     void reopen(PartitionLog log);
 }

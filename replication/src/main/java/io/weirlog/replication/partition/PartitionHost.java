@@ -21,16 +21,16 @@ import org.slf4j.LoggerFactory;
 
 /// One partition on this broker. It receives all events of the partition and passes each to the part that handles it.
 ///
-/// [ReplicaLog] has its log, [RoleManager] its role and [AppendTurn] its appends; [DiskFailureHandler] deals with its
-/// disk, [LogMaintenance] with what goes from its log, and [PublishedView] shows it to others. What these need of each
-/// other they ask here ([PartitionContext]).
+/// [ReplicaLog] holds its log, [RoleManager] its role and [AppendTurn] its appends. [DiskFailureHandler] handles disk
+/// failures, [LogMaintenance] removes records, and [PublishedView] exposes its state to other threads. These parts call
+/// back through [PartitionContext].
 ///
 /// For any thread: [#assignment], [#view], [#isInSync], [#status], [#settled], [#watch], [#watchStable], [#offer],
 /// [#later] and [#confirmLeader]. For the one thread that hands assignments over: [#hand]. Everything else is for the
 /// owner thread.
 public final class PartitionHost implements Shard.Member, PartitionContext {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
-    /// Rare enough to cost nothing. Whatever a partition may have missed, it sees then.
+    /// The longest time for which an idle partition skips ticks. Such rare ticks are cheap, and catch any missed work.
     private static final long REST_MILLIS_MAX = 30_000;
 
     private static final long NONE = Long.MIN_VALUE;
@@ -54,12 +54,12 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     private volatile PartitionAssignment handed;
 
     private volatile boolean logIsKept;
-    /// Ticks before then are left out, unless it is woken.
+    /// Ticks before this time are skipped, unless the partition is woken.
     private long restsUntilMillis = NONE;
-    /// The time of the last tick that was left out, which the role has not been told yet.
+    /// The time of the last skipped tick, which the role has not received yet.
     private long missedTickMillis = NONE;
 
-    /// What partitions leave to threads that wait for their disks.
+    /// The blocking operations that partitions delegate to disk threads.
     public interface Disk {
         /// See [PartitionContext#runOnDisk].
         void runFor(PartitionHost host, Path directory, Runnable task);
@@ -71,7 +71,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         void reopen(PartitionHost host, PartitionLog log);
     }
 
-    /// @param lastSession that no attempt of this replica to follow has the number of
+    /// @param lastSession new sessions of this replica are numbered after this one
     public PartitionHost(
             PartitionAssignment assignment, Shard shard, HostServices services, Disk disk, StreamSession lastSession) {
         this.assignment = assignment;
@@ -135,7 +135,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return view() instanceof PartitionView.Failed failed && !failed.awaitsRoom() ? Optional.empty() : log.current();
     }
 
-    /// The last one known, also while the view shows none.
+    /// Returns the last known high watermark, even if the current view has none.
     public Offset highWatermark() {
         return published.highWatermark();
     }
@@ -150,24 +150,24 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
 
     /// See `ReplicaManager.watch`.
     ///
-    /// @return calls it off
+    /// @return an action that cancels the watch
     public Runnable watch(Offset at, Runnable wake) {
         return published.watch(at, wake, this::isInSync);
     }
 
     /// See `ReplicaManager.watchStable`.
     ///
-    /// @return calls it off
+    /// @return an action that cancels the watch
     public Runnable watchStable(Offset at, Runnable wake) {
         return published.watchStable(at, wake, this::isInSync);
     }
 
-    /// Completes once the role is that of the latest assignment handed over, whatever came of it.
+    /// Completes once the partition has taken the role of the latest assignment handed over, or has failed to.
     public CompletableFuture<Void> settled() {
         return roleWaiters.settled();
     }
 
-    /// Hands the next assignment to the owner, unless that has ended: then nothing comes of it.
+    /// Passes the next assignment to the owner. It is not applied if the shard is closing.
     public void hand(PartitionAssignment next) {
         handed = next;
         var signal = roleWaiters.next();
@@ -226,12 +226,12 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return answer;
     }
 
-    // From the beginning to the end.
+    // Lifecycle.
 
     /// Takes over a log that is open and recovered. False if the partition has been released meanwhile: then the log
     /// stays the caller's.
     ///
-    /// @param knownHighWatermark from the checkpoint, within the log: nothing below it is disputed
+    /// @param knownHighWatermark the checkpointed watermark, clamped to the log; records below it are committed
     public boolean open(PartitionLog openLog, Offset knownHighWatermark) {
         if (published.isClosed()) {
             return false;
@@ -239,11 +239,11 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         log.open(openLog);
         openLog.tier().setGuard(maintenance::confirmedEnd);
         repairs.watch(openLog.repair());
-        // Of a log that is only opened anew it knows better itself.
+        // After a reopening, the watermark in memory may be newer than the checkpoint.
         var highWatermark = published.highWatermark();
         published.know(
                 within(openLog, highWatermark.isBefore(knownHighWatermark) ? knownHighWatermark : highWatermark));
-        // It may have changed while the log was being opened.
+        // The assignment may have changed while the log was being opened.
         log.reconfigure(assignment);
         diskFailures.opened(openLog);
         signalIfSettled();
@@ -255,7 +255,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return offset.isAfter(end) ? end : offset;
     }
 
-    /// The metadata say something new of this partition; what is older than what is known is left out.
+    /// Applies a new assignment. One with an older partition epoch is ignored.
     private void assign(PartitionAssignment changed) {
         var known = assignment;
         if (changed.metadata().partitionEpoch() < known.metadata().partitionEpoch()) {
@@ -286,7 +286,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         }
     }
 
-    /// One that was let go stays closed.
+    /// Takes the partition out of service. A released partition stays closed.
     @Override
     public void stop(String message) {
         if (published.isClosed()) {
@@ -354,7 +354,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         turn.whenQuiet(signal);
     }
 
-    // News for the role.
+    // Events for the role.
 
     public void said(FollowerStream stream, FollowerMessage message) {
         var leader = roles.leader();
@@ -379,8 +379,8 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         roles.leader().ifPresent(leader -> leader.gone(stream));
     }
 
-    /// A partition with which nothing happens rests: its ticks are left out. Each would fetch dozens of objects from
-    /// memory, and a broker has thousands of such partitions.
+    /// Runs a tick, unless the partition is idle. Idle partitions skip ticks, because each tick would load dozens of
+    /// objects from memory and a broker has thousands of them.
     ///
     /// @param shardMillis when the owner began to tick its partitions
     public void tick(long shardMillis) {
@@ -401,7 +401,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         makeUpFor();
         roles.earlyOpens().refuseOverdue(assignment);
         roles.flushIfDue();
-        // Not of the tick's beginning: the role may have begun since.
+        // Read the clock again, because the role may have begun after the shard's tick did.
         var nowMillis = services.nowMillis();
         tickRole(nowMillis);
         restsUntilMillis = nowMillis + Math.min(restMillis(), REST_MILLIS_MAX);
@@ -424,7 +424,8 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
                 : role.get().restMillis();
     }
 
-    /// The role knows the time from ticks alone: without the last one, a leader would take the rest for lag.
+    /// Delivers the last skipped tick. A role gets the time only from ticks, so a leader would otherwise count the idle
+    /// period as follower lag.
     @Override
     public void wake() {
         restsUntilMillis = NONE;
@@ -435,7 +436,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         }
     }
 
-    /// Tries again what no file could be opened for.
+    /// Retries a role change or sync that was postponed, for example by the limit on open files.
     private void makeUpFor() {
         var openLog = log.current();
         if (openLog.isEmpty() || roles.isLogBusy() || published.isFailed()) {

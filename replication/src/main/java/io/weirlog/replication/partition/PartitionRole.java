@@ -3,26 +3,26 @@ package io.weirlog.replication.partition;
 import io.weirlog.common.Offset;
 import io.weirlog.replication.append.AppendResult;
 
-/// What this broker is for a partition in one leader epoch: runs the effects of the machine that decides. On the
-/// owner's thread.
+/// This broker's role for a partition in one leader epoch: leader or follower. It carries out the effects of its state
+/// machine, on the owner thread.
 interface PartitionRole {
     /// The log was synced.
     void synced();
 
-    /// Several times a second.
+    /// Advances the role's clock. Called about twice a second, unless the partition is idle.
     void tick(long nowMillis);
 
-    /// Right after a tick: for how long further ticks would do nothing but tell the time, unless something else
-    /// happens. [Long#MAX_VALUE]: for ever.
+    /// Returns for how long further ticks would only advance the clock, unless another event arrives. Valid only right
+    /// after a tick. [Long#MAX_VALUE] means indefinitely.
     long restMillis();
 
     /// The metadata have changed within the same leader epoch.
     void changed(PartitionAssignment assignment);
 
-    /// Another role follows, or none.
+    /// Ends the role. Appends that await an acknowledgement get an unknown outcome with this cause.
     void end(AppendResult.UnknownCause cause, String message);
 
-    /// Notes what the next roles need of this one, which is about to end.
+    /// Saves the state that later roles need. Called just before this role ends.
     void leaveTo(FormerRoles former);
 
     Offset highWatermark();

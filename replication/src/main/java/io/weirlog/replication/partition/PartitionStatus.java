@@ -4,11 +4,11 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.replication.core.ReplicaLag;
 import java.util.Map;
 
-/// How a partition that this broker hosts is doing, for those who watch.
+/// The health of a partition that this broker hosts, for monitoring.
 ///
-/// @param leading whether this broker leads it; what follows but for the size is told by leaders only
-/// @param underReplicated a replica is not in sync that is not only being added
-/// @param underMinInSync with so few in sync nothing is acknowledged to those who wait for all
+/// @param leading whether this broker leads it; only a leader reports the next three components
+/// @param underReplicated whether a replica is out of sync, other than one that a reassignment is adding
+/// @param underMinInSync whether fewer than `min.insync.replicas` are in sync, so that acks=all cannot succeed
 /// @param lags of the followers
 public record PartitionStatus(
         String topic,

@@ -7,15 +7,16 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
 import java.util.Optional;
 
-/// What a partition shows to readers: replaced as a whole by its owner, so that epoch and watermark belong together
-/// (R6).
+/// The snapshot of a partition that readers use. The owner replaces it as a whole, so that its epoch and watermark are
+/// consistent (R6).
 public sealed interface PartitionView {
     /// Its log is being opened or recovered, or its role is about to change.
     record Opening() implements PartitionView {}
 
     /// This broker leads it.
     ///
-    /// @param epochStart where the leader epoch began: what earlier leaders had acknowledged lies before it
+    /// @param epochStart the first offset of the leader epoch; all records that earlier leaders acknowledged lie before
+    ///     it
     record Leading(LeaderEpoch epoch, Offset epochStart, Offset highWatermark, PartitionLog log)
             implements PartitionView {
         Leading withHighWatermark(Offset newHighWatermark) {
@@ -32,14 +33,14 @@ public sealed interface PartitionView {
             return log.tier().start();
         }
 
-        /// Whether the high watermark is known to be no earlier than an earlier leader's (KIP-207): before that, it
-        /// must not be told as the log's end.
+        /// Returns whether the high watermark is certain to be at least that of any earlier leader (KIP-207). Until
+        /// then it must not be reported to clients as the end of the log.
         public boolean knowsItsEnd() {
             return !highWatermark.isBefore(epochStart);
         }
 
-        /// No reader of an earlier leader is beyond this, and nothing that one has acknowledged: the high
-        /// watermark, or where it is about to come. The records between the two cannot be read yet.
+        /// Returns the later of the high watermark and the epoch's start. No earlier leader has served or acknowledged
+        /// records beyond it. Records between the watermark and this offset cannot be read yet.
         public Offset comingEnd() {
             return knowsItsEnd() ? highWatermark : epochStart;
         }
@@ -73,7 +74,7 @@ public sealed interface PartitionView {
 
         public static final String DIRECTORY_FAILED = "its data directory has failed";
 
-        /// How the message of one ends that goes on by itself.
+        /// The suffix of the message of a replica that resumes by itself once its disk has room.
         static final String UNTIL_ROOM = "once there is room";
 
         /// Whether only its disk is full.

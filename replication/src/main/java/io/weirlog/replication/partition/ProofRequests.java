@@ -3,7 +3,7 @@ package io.weirlog.replication.partition;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
-/// Those who want to know whether a leader still leads, in the order in which they asked. For the owner thread.
+/// The pending requests for a proof of leadership, in arrival order. For the owner thread.
 final class ProofRequests {
     private static final int REQUESTS_MAX = 100_000;
 
@@ -16,7 +16,7 @@ final class ProofRequests {
         return queue.isEmpty();
     }
 
-    /// False if too many wait; then the answer has been given.
+    /// Queues a request. If the queue is full, completes `answer` with false and returns false.
     boolean add(long deadlineNanos, CompletableFuture<Boolean> answer) {
         if (queue.size() >= REQUESTS_MAX) {
             answer.complete(false);
@@ -27,7 +27,7 @@ final class ProofRequests {
         return true;
     }
 
-    /// Of the newest request; above 0.
+    /// Returns the number of the newest request. Numbers start at 1.
     long newest() {
         return last;
     }
@@ -43,7 +43,7 @@ final class ProofRequests {
         queue.removeIf(request -> request.deadlineNanos - nowNanos <= 0 && request.answer.complete(false));
     }
 
-    /// The leader leads no more.
+    /// Answers all requests with false, because the leadership has ended.
     void drain() {
         for (var first = queue.poll(); first != null; first = queue.poll()) {
             first.answer.complete(false);

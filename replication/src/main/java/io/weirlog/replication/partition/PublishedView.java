@@ -7,9 +7,9 @@ import io.weirlog.replication.core.ReplicaLag;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/// What a partition shows of itself to other threads, and those who wait for it to change.
+/// Publishes a partition's view to other threads, and wakes the readers that wait for it to change.
 ///
-/// Any thread may look and watch; the rest is for the owner thread.
+/// Any thread may read the view and add watches. The rest is for the owner thread.
 final class PublishedView {
     private final String name;
     private final WatermarkWatchers watchers = new WatermarkWatchers();
@@ -42,10 +42,11 @@ final class PublishedView {
         return lags;
     }
 
-    /// Wakes once the high watermark passes `at` or the role ends, at once if nothing is to be waited for here.
+    /// Runs `wake` once the high watermark passes `at` or the role ends. Runs it at once if the watermark has passed
+    /// already, or this replica cannot serve reads.
     ///
-    /// @param inSync whether those who read from a follower may wait here for more
-    /// @return calls it off
+    /// @param inSync whether this replica is in sync; readers may wait on a follower only then
+    /// @return an action that cancels the watch
     Runnable watch(Offset at, Runnable wake, BooleanSupplier inSync) {
         var watch = watchers.add(at, wake);
         boolean waits = switch (view) {
@@ -71,7 +72,7 @@ final class PublishedView {
         return () -> stableWatchers.cancel(watch);
     }
 
-    /// Offset 0 of a partition that shows no log.
+    /// Returns offset 0 if the view has no log.
     private static Offset lastStableOffset(PartitionView view) {
         return switch (view) {
             case PartitionView.Leading leading -> leading.log().lastStableOffset(leading.highWatermark());
@@ -86,18 +87,18 @@ final class PublishedView {
         return highWatermark;
     }
 
-    /// What the next views begin with; the one that is shown stays as it is.
+    /// Sets the high watermark for later views, without changing the current one.
     void know(Offset newHighWatermark) {
         highWatermark = newHighWatermark;
     }
 
-    /// Shows it from now on and wakes whoever waits.
+    /// Publishes the view and wakes all waiting readers.
     void publish(PartitionView newView) {
         view = newView;
         wakeAll();
     }
 
-    /// Shows it and wakes nobody yet.
+    /// Publishes the view without waking readers.
     void prepare(PartitionView newView) {
         view = newView;
     }
@@ -132,7 +133,7 @@ final class PublishedView {
 
     void wakeReaders(Offset newHighWatermark) {
         watchers.advancedTo(newHighWatermark);
-        // A transaction is decided by a marker, and that comes with a later watermark.
+        // The last stable offset rises only with the watermark, because transaction markers are records too.
         if (!stableWatchers.isEmpty()) {
             stableWatchers.advancedTo(lastStableOffset(view));
         }

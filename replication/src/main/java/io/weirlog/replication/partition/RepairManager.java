@@ -177,7 +177,7 @@ public final class RepairManager {
         tick();
     }
 
-    /// The partition is let go.
+    /// Drops the log when the partition is released, and closes it if it was offline for repair.
     void release() {
         if (closed != null) {
             closed.log().close();

@@ -30,8 +30,8 @@ public final class RepairQueue {
         int running;
     }
 
-    /// Returns whether the repair may run at once. Otherwise `admitted` is called when it may, on any thread.
-    /// Either way it has to [#leave] afterwards.
+    /// Returns whether the repair may run at once. Otherwise `plan` is called when it may, on any thread. Either way
+    /// the repair must call [#leave] afterwards.
     ///
     /// @param directory the partition's
     synchronized boolean enter(Path directory, Runnable plan) {

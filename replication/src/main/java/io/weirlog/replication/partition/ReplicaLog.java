@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition's log while it is open, and its syncs: those that the role asks for, and those that nobody waits for.
+/// Holds a partition's open log and schedules its syncs: those that the role requests, and background flushes.
 ///
-/// For the owner thread, but for [#current] and [#formerEnd].
+/// For the owner thread, except [#current] and [#formerEnd].
 final class ReplicaLog {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLog.class);
 
@@ -24,7 +24,7 @@ final class ReplicaLog {
     private volatile @Nullable PartitionLog log;
     private SyncScheduler.@Nullable Ticket syncTicket;
     private FlushPolicy flushes = new FlushPolicy(Offset.ZERO);
-    /// It could not be done because no file could be opened, until the next tick.
+    /// Whether a sync hit the limit on open files, and must be retried at the next tick.
     private boolean syncIsMissing;
 
     private volatile Optional<Offset> formerEnd = Optional.empty();
@@ -53,7 +53,7 @@ final class ReplicaLog {
         flushes = new FlushPolicy(opened.syncedOffset());
     }
 
-    /// A log that was opened anew has nothing to do with what became of it before.
+    /// Runs the task only if this log is still the open one, so that old sync results do not affect a reopened log.
     private void ifStill(PartitionLog asked, Runnable task) {
         if (asked.equals(log)) {
             task.run();
@@ -101,7 +101,7 @@ final class ReplicaLog {
         }
     }
 
-    /// Asks for the sync that nobody waits for, if it is time.
+    /// Requests a background flush if one is due.
     void flushIfDue(long nowMillis) {
         var openLog = log;
         var ticket = syncTicket;
@@ -112,7 +112,7 @@ final class ReplicaLog {
         }
     }
 
-    /// Whether there is something to be flushed or tried again in time.
+    /// Returns whether a time-based flush or a retry is pending, or the log is not open.
     boolean needsTicks() {
         var openLog = log;
         return openLog == null || syncIsMissing || flushes.awaitsTime(openLog.config());

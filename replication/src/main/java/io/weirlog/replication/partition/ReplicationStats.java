@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the replication of all partitions of a broker has done since its start. Thread-safe.
+/// The replication counters of all partitions of a broker, since its start. Thread-safe.
 public final class ReplicationStats {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationStats.class);
     private static final long LOG_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -21,7 +21,7 @@ public final class ReplicationStats {
     private static final long LASTING_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int DISPUTES_MAX = 1024;
 
-    /// By their descriptions, the longest quiet first. Guarded by this object.
+    /// Keyed by description, least recently seen first. Guarded by this object.
     private final LinkedHashMap<String, Dispute> disputes = new LinkedHashMap<>();
 
     private final LongAdder isrShrinks = new LongAdder();
@@ -41,7 +41,7 @@ public final class ReplicationStats {
 
     private static final class Refused {
         final LongAdder count = new LongAdder();
-        /// Of the last one; means nothing before the first.
+        /// The time of the last refusal; undefined before the first.
         volatile long atNanos;
 
         long loggedNanos;
@@ -54,12 +54,12 @@ public final class ReplicationStats {
         }
     }
 
-    /// What was refused of other brokers' messages.
+    /// Returns the number of refused messages of this kind from other brokers.
     public long refused(BadInput kind) {
         return of(kind).count.sum();
     }
 
-    /// Whether the last one was refused so short a time ago.
+    /// Returns whether a message of this kind was refused within the last `time`.
     public boolean refusedWithin(BadInput kind, Duration time) {
         return refused(kind) > 0 && nanoTime.getAsLong() - of(kind).atNanos <= time.toNanos();
     }
@@ -117,7 +117,7 @@ public final class ReplicationStats {
         repairedSegments.increment();
     }
 
-    /// What repairs have fetched from other replicas.
+    /// Returns the bytes that repairs have fetched from other replicas or the archive.
     public long repairBytes() {
         return repairBytes.sum();
     }
@@ -126,7 +126,7 @@ public final class ReplicationStats {
         repairBytes.add(bytes);
     }
 
-    /// What consumers have read of partitions that others lead.
+    /// Returns the bytes that consumers have read from follower replicas on this broker.
     public long followerReadBytes() {
         return followerReadBytes.sum();
     }
@@ -135,13 +135,13 @@ public final class ReplicationStats {
         followerReadBytes.add(bytes);
     }
 
-    /// Tells `listener` of each write how long it took from then until the high watermark had passed it. Called by the
-    /// owners of partitions: it must not block.
+    /// Sets the listener for the time from each write until the high watermark passes it. It runs on the partitions'
+    /// owner threads and must not block.
     public void onWatermarkNanos(LongConsumer listener) {
         watermarkNanos = listener;
     }
 
-    /// A replica that is moved away is not one that was lost.
+    /// Counts shrinks and expansions. A replica that a reassignment removes does not count as a shrink.
     void inSyncChanged(PartitionMetadata before, PartitionMetadata after) {
         if (before.inSync().stream()
                 .anyMatch(replica ->

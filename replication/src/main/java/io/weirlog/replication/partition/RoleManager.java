@@ -50,7 +50,7 @@ final class RoleManager implements RoleContext {
 
     private long warnedMillis = Long.MIN_VALUE / 2;
 
-    /// @param lastSession that no attempt of this replica to follow has the number of
+    /// @param lastSession new sessions of this replica are numbered after this one
     RoleManager(
             PartitionContext host,
             HostServices services,
@@ -194,7 +194,7 @@ final class RoleManager implements RoleContext {
                 () -> {});
     }
 
-    /// Only a log that is merely behind the archive can go, and in a recovery not even that one (R13, M6).
+    /// Only a log that is merely behind the archive may be discarded without a copy, and none in a recovery (R13, M6).
     private DiscardCheck.Verdict judgeDiscard(PartitionAssignment promoted, PartitionLog openLog) {
         return mayDifferFromArchive(promoted, openLog)
                 ? DiscardCheck.Verdict.KEEP_COPY
@@ -221,14 +221,14 @@ final class RoleManager implements RoleContext {
         openLog.discardAndStartAt(promoted.archivedEnd());
     }
 
-    /// R4. Off the owner's thread.
+    /// Begins the leader epoch durably (R4). Runs off the owner thread.
     private void beginEpoch(PartitionAssignment promoted, PartitionLog openLog) throws IOException {
-        // It may have been cut as a follower, and have had no room to note that.
+        // As a follower, the replica may have truncated its log and lacked the room to save the lowered watermark.
         services.watermarks().cut(promoted.id(), openLog);
         openLog.beginEpoch(promoted.leaderEpoch());
         if (promoted.logConfig().durability() == Durability.FSYNC
                 && openLog.logEndOffset().isAfter(openLog.logStartOffset())) {
-            // What recovery found may never have been synced, and leading it means calling it safe.
+            // Recovered records may never have been synced, and a leader treats them as durable.
             openLog.sync();
         }
     }
@@ -259,7 +259,7 @@ final class RoleManager implements RoleContext {
         }
     }
 
-    /// Ends the role, if there is one: whoever waits is told that the outcome is unknown.
+    /// Ends the role, if there is one. Appends that await an acknowledgement get an unknown outcome.
     void end(AppendResult.UnknownCause cause, String message) {
         var ended = role;
         if (ended != null) {

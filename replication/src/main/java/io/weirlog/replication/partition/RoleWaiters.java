@@ -6,17 +6,17 @@ import java.util.concurrent.CompletableFuture;
 
 /// The callers that wait until a partition has the role of its newest assignment.
 final class RoleWaiters {
-    /// Of the assignments handed over so far. Written by the thread that hands them over, for any.
+    /// Completes when all assignments so far have settled. The thread that hands them over writes it; any may read it.
     private volatile CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
     /// For the owner thread.
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
-    /// Completes once the role is that of the latest assignment handed over, whatever came of it.
+    /// Completes once the partition has taken the role of the latest assignment handed over, or has failed to.
     CompletableFuture<Void> settled() {
         return handedOver;
     }
 
-    /// One more assignment is to be waited for, until the signal that is returned completes.
+    /// Registers another assignment, and returns the signal to complete when it has settled.
     CompletableFuture<Void> next() {
         var signal = new CompletableFuture<Void>();
         var before = handedOver;
@@ -29,7 +29,7 @@ final class RoleWaiters {
         waiting.add(signal);
     }
 
-    /// The role is what the newest assignment says.
+    /// Completes all waiting signals, because the newest assignment has taken effect.
     void signal() {
         waiting.forEach(signal -> signal.complete(null));
         waiting.clear();

@@ -20,12 +20,12 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The owner of a share of the partitions.
+/// The single-threaded owner of a subset of the broker's partitions.
 ///
-/// It works in turns: it takes what has come in meanwhile, lets each partition collect its part, and ends the turn for
-/// each partition once, so that a partition writes once a turn however many requests came. Appends come through a
-/// bounded inbox. Control tasks have their own, unbounded by type but not in fact: each partition has at most one sync
-/// in flight, roles change only by metadata, and a leader's messages are bounded by credit and by [NewestMoved].
+/// It works in turns. Each turn drains the queues, passes each append to its partition, and then lets each partition
+/// write once, however many requests came. Appends arrive through a bounded inbox. The queue of control tasks has no
+/// capacity limit, but its sources are bounded: each partition has at most one sync in flight, roles change only with
+/// the metadata, and a leader's messages are limited by credit and by [NewestMoved].
 public final class Shard implements Execution.Turns, AutoCloseable {
     /// Writing a batch of this size takes longer than waking a thread. The thread that brings it can receive and
     /// check the next one meanwhile, so one connection uses several processors.
@@ -44,16 +44,16 @@ public final class Shard implements Execution.Turns, AutoCloseable {
     private final int number;
     /// Partitions with something to write this turn, in the order in which they got it.
     private final Set<Member> active = new LinkedHashSet<>();
-    /// Partitions with appends that wait, and so with deadlines.
+    /// Partitions with pending requests, whose deadlines must be checked.
     private final Set<Member> waiting = new LinkedHashSet<>();
     private long nextTickNanos;
     private volatile boolean closing;
     /// Fails if the owner dies.
     private final CompletableFuture<Void> death = new CompletableFuture<>();
 
-    /// A partition, as its owner knows it. For the owner thread, but for [#name].
+    /// The shard's interface to a partition. For the owner thread, except [#name].
     public interface Member {
-        /// For people.
+        /// Returns the partition's display name.
         String name();
 
         /// The refusal of an append in this shard's inbox, if another shard has become the owner. For any shard.
@@ -61,7 +61,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
             return Optional.empty();
         }
 
-        /// Comes before each append and each task for it.
+        /// Called before each append and each task for this partition.
         void wake();
 
         /// Takes an append, to be written at the end of the turn.
@@ -70,20 +70,21 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         /// Writes all that the turn collected, at once.
         void endTurn();
 
-        /// Whether somebody waits, and so has a deadline.
+        /// Returns whether any request with a deadline is pending.
         boolean hasWaiters();
 
-        /// Answers those who have waited too long.
+        /// Times out the requests that are past their deadline.
         void expire(long nowNanos);
 
         /// Stops serving: it has failed.
         void stop(String message);
 
-        /// How the JVM reports a mapped page that cannot be read or written, if the log has not dealt with it.
+        /// Handles the error that the JVM throws when a mapped page cannot be read or written, if the log did not catch
+        /// it.
         void pageUnreadable(InternalError failure);
     }
 
-    /// @param onDeath told if the owner ends by an error, after which its partitions answer nobody
+    /// @param onDeath called if the owner dies of an error, after which its partitions no longer respond
     public Shard(
             int number, int inboxAppendsMax, ReplicationClock clock, Execution execution, Consumer<Throwable> onDeath) {
         this.inbox = new MpscArrayQueue<>(inboxAppendsMax);
@@ -100,7 +101,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         death.completeExceptionally(cause);
         LOG.error("shard {} died", number, cause);
         onDeath.accept(cause);
-        // Those that no turn has taken are certainly not in a log: their writers go on elsewhere.
+        // Appends still in the inbox are certainly not in a log, so their producers can retry elsewhere.
         inbox.drain(entry -> entry.take().ifPresent(command -> command.refuse(new AppendRefusal.ShuttingDown())));
     }
 
@@ -160,7 +161,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         owner.await(CompletableFuture.anyOf(task, death));
     }
 
-    // By the owner.
+    // Runs one turn as the owner, and returns whether there was any work.
 
     @Override
     public boolean turn() {
@@ -215,7 +216,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         }
     }
 
-    /// A contradiction in one partition stops that partition, not the others.
+    /// Runs `work` so that an invariant violation or other exception stops only this partition.
     static void guarded(Member member, Runnable work) {
         try {
             work.run();

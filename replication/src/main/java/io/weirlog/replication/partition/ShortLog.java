@@ -21,7 +21,7 @@ import java.util.Optional;
 /// | only this replica, otherwise | after an operator has acted: a replica that is not in sync may have more |
 ///
 /// @param end of the log; empty if its directory is missing
-/// @param saved the watermark that an earlier life of the broker saved; empty for a damaged end
+/// @param saved the watermark that an earlier run of the broker saved; empty for a damaged end
 public record ShortLog(Path directory, Optional<Offset> end, Optional<Offset> saved) {
     public boolean mayServe(PartitionAssignment assignment, BrokerId self) {
         if (!assignment.isComplete(self)) {
@@ -37,7 +37,7 @@ public record ShortLog(Path directory, Optional<Offset> end, Optional<Offset> sa
                 .allMatch(replica -> replica.equals(self) || assignment.isOnlyAdded(replica));
     }
 
-    /// For an operator.
+    /// Returns a description for operators.
     public String describe() {
         return directory
                 + end.map(offset -> " ends at offset " + offset).orElse(" is missing")

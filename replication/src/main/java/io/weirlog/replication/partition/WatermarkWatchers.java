@@ -9,15 +9,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Readers that wait for records: each is woken once, when the watermark passes the offset that it waits at, or when
-/// the partition's role ends. Who has waited longest is woken first. Any thread may add and cancel; the owner wakes.
+/// Tracks the readers that wait for records. Each is woken once, in arrival order, when the watermark passes its offset
+/// or the partition's role ends. Any thread may add and cancel watches; the owner wakes them.
 final class WatermarkWatchers {
     private static final Logger LOG = LoggerFactory.getLogger(WatermarkWatchers.class);
 
     private final Set<Watch> watches = new ConcurrentSkipListSet<>(Comparator.comparingLong(watch -> watch.number));
     private final AtomicLong added = new AtomicLong();
 
-    /// One reader's wish to be woken.
+    /// The registration of one waiting reader.
     static final class Watch {
         private final long number;
         private final Offset at;
@@ -30,7 +30,7 @@ final class WatermarkWatchers {
             this.wake = wake;
         }
 
-        /// Wakes unless that has happened; true, as the watch is over either way.
+        /// Wakes the reader at most once. Always returns true, so that the caller removes the watch.
         private boolean fire() {
             if (done.compareAndSet(false, true)) {
                 try {
@@ -44,7 +44,7 @@ final class WatermarkWatchers {
         }
     }
 
-    /// The caller must look at the watermark again after this: a step in between woke nobody.
+    /// Adds a watch. The caller must then check the watermark again, because it may have advanced just before.
     Watch add(Offset at, Runnable wake) {
         var watch = new Watch(added.incrementAndGet(), at, wake);
         watches.add(watch);
@@ -73,7 +73,8 @@ final class WatermarkWatchers {
         watches.removeIf(watch -> highWatermark.isAfter(watch.at) && watch.fire());
     }
 
-    /// Who comes back meanwhile has seen the news, and is not woken again: there might be no end to it.
+    /// Wakes the watches that exist now. A reader that registers again meanwhile has seen the change, and waking it
+    /// again could loop for ever.
     void wakeAll() {
         var last = added.get();
         watches.removeIf(watch -> watch.number <= last && watch.fire());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The scrub of one replica, up to where its log ends at the first step. It continues if the log is opened anew.
 final class ReplicaScrub {
-    /// Of a replica that is opening or changing its role, a tenth of a second each.
+    /// The maximum number of waits, of 100 ms each, for a replica that is opening or changing its role.
     private static final int WAITS_MAX = 300;
 
     private final PartitionHost host;

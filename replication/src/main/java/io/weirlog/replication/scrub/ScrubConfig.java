@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 /// @param bytesPerSecond of each data directory; empty: only requested scrubs run
 /// @param interval the least time between the starts of two passes over a data directory
 public record ScrubConfig(OptionalLong bytesPerSecond, Duration interval) {
-    /// Somebody waits for a requested scrub.
+    /// Requested scrubs run at least this fast, because an operator waits for them.
     private static final long REQUESTED_BYTES_PER_SECOND_MIN = 64 << 20;
 
     long requestedBytesPerSecond() {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// Reads all of a broker's logs again and again, to find damage before a reader meets it, and while another replica
 /// still has a good copy (L3). Thread-safe.
 public final class Scrubber {
-    /// Requested scrubs that are running.
+    /// The maximum number of requested scrubs that run at once.
     static final int REQUESTS_MAX = 16;
 
     /// Requested scrubs that are running, or whose results are kept. A caller whose result is gone starts over, so

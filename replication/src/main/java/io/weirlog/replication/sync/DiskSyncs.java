@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The syncs of one data directory, on threads of its own: a disk that is busy, or gives no answer any more, keeps
-/// nobody waiting who is on another one.
+/// Runs the syncs of one data directory on its own threads, so that a busy or hung disk does not delay other disks.
 final class DiskSyncs {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSyncs.class);
 
@@ -25,9 +24,9 @@ final class DiskSyncs {
     private final @Nullable DiskJournal journal;
     private final Execution.Pool journalThread;
     private boolean journaling;
-    /// Turns that a thread has or is about to get.
+    /// The number of turns that are running or submitted to the pool.
     private int underWay;
-    /// Of these, those that have not chosen their logs yet.
+    /// The number of submitted turns that have not chosen their logs yet.
     private int beginning;
     private final CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
     private boolean closing;
@@ -55,7 +54,7 @@ final class DiskSyncs {
         begin();
     }
 
-    /// Gives each free thread a turn, as far as there are logs for them. Under the lock.
+    /// Submits a turn for each free thread, while logs are waiting. Requires the lock.
     private void begin() {
         while (underWay < threadCount && beginning < queue.available()) {
             underWay++;
@@ -99,7 +98,7 @@ final class DiskSyncs {
             turn = next();
             turn.ifPresent(DiskSyncs::sync);
         } finally {
-            // Whatever was thrown: nobody would sync any more once all turns were lost.
+            // End the turn even after an exception. Otherwise its slot would leak, and syncs would eventually stop.
             end(turn, nanoTime.getAsLong() - begunNanos);
         }
     }
@@ -133,9 +132,9 @@ final class DiskSyncs {
         }
     }
 
-    // The end.
+    // Shutdown.
 
-    /// Completes once all is synced that has been asked for.
+    /// Completes once all requested syncs have ended.
     synchronized CompletableFuture<@Nullable Void> finish() {
         closing = true;
         begin();

@@ -5,15 +5,14 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import java.util.OptionalLong;
 
-/// When a log with `durability=page-cache` is synced all the same: when a segment was closed, after
-/// `flush.messages` records, or `flush.ms` after the first that is not covered yet. No acknowledgement waits for
-/// it.
+/// Decides when a log with `durability=page-cache` is synced: when a segment is closed, after `flush.messages` records,
+/// or `flush.ms` after the first unflushed record. No acknowledgement waits for that sync.
 ///
 /// Closed segments are synced so that a start after a crash need not read them, and that their files can be closed.
 public final class FlushPolicy {
-    /// What a sync was asked for, or was there from the beginning.
+    /// The offset up to which a sync has been requested, or the log was already synced.
     private Offset asked;
-    /// When something beyond was first seen.
+    /// When a record beyond `asked` was first seen.
     private OptionalLong unflushedSinceMillis = OptionalLong.empty();
 
     /// @param asked what is known to be synced
@@ -26,7 +25,7 @@ public final class FlushPolicy {
         return unflushedSinceMillis.isPresent() && config.flushMillis() != Long.MAX_VALUE;
     }
 
-    /// To be asked after each append and every now and then.
+    /// Checks whether a flush is due. Call it after each append, and periodically.
     ///
     /// @param closedEnd where the last closed segment ends
     /// @return whether a sync is to be asked for now

@@ -12,16 +12,16 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The storage of logs that many threads make or promote at once: names and small files, which take several syncs for
-/// each log, are made durable together ([SyncGroup]). Everything else goes to the storage as it is, and so does
-/// what an owner's thread does: it must not wait for others.
+/// A storage that batches the syncs of directories and small files ([SyncGroup]). Creating a log or beginning an epoch
+/// takes several of them, and many threads may do that at once. All other calls pass straight through, as do those of
+/// owner threads, which must not wait for a group.
 public final class GroupedSyncs extends ForwardingStorage implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupedSyncs.class);
 
-    /// By data directory, of those that have it.
+    /// The group of each data directory that supports shared syncs.
     private final Map<Path, SyncGroup> groups = new HashMap<>();
 
-    /// Opens what the data directories have of shared syncs, before their first log is opened.
+    /// Opens the shared syncs of the data directories that support them. Call it before any log is opened.
     public GroupedSyncs(Storage storage, List<Path> folders, SyncConfig config) {
         super(storage);
         for (var folder : config.shared() ? folders : List.<Path>of()) {

@@ -1,12 +1,12 @@
 package io.weirlog.replication.sync;
 
-/// Whether logs that wait for the disk are synced one by one or all with one call: whichever has been cheaper lately.
+/// Chooses between syncing waiting logs one by one and with one shared call, whichever has recently been cheaper.
 ///
-/// A call for all also writes out what nobody waits for, such as the logs of `page-cache` topics. What it takes
-/// cannot be told from the number of those who wait, so it is measured. While it is not used its figure is believed
-/// less and less, so slowly that trying it again costs a small part of the time.
+/// A shared call also flushes unrelated data, such as the logs of `page-cache` topics. Its cost does not follow from
+/// the number of waiting logs, so it is measured. The estimate decays while shared calls are not used, slowly enough
+/// that trying one again costs only a small share of the time.
 final class SyncChoice {
-    /// So few are not worth writing out what others have on the same file system.
+    /// Fewer logs do not justify flushing the whole file system.
     static final int SHARING_LOGS_MIN = 8;
 
     private static final double WEIGHT = 0.5;
@@ -16,7 +16,7 @@ final class SyncChoice {
     private double oneNanos;
     private double allNanos;
 
-    /// @param threads that sync single logs beside each other
+    /// @param threads the number of single-log syncs that can run in parallel
     SyncChoice(int threads) {
         this.threads = threads;
     }

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Threads that want something durable on one file system. Whoever comes while nothing is under way syncs what is its
-/// own; who comes meanwhile waits, and then all that wait go on: each by itself, or with one call for all, whichever
-/// has been cheaper lately ([SyncChoice]).
+/// Group commit for threads that sync files on one file system. A thread that finds no sync running syncs its own
+/// files. Threads that arrive meanwhile wait, and then proceed together: each with its own sync, or with one shared
+/// call, whichever has recently been cheaper ([SyncChoice]).
 ///
-/// A call covers what was written before it began, and whoever waits has written before. After a failure, which all of
-/// a group are told of, no call is shared any more: a later one would not tell of these bytes again.
+/// A shared call covers all writes before it began, which includes those of every waiter. If it fails, the whole group
+/// gets the failure and sharing stops for good, because a later call would not report the lost writes again.
 final class SyncGroup implements Closeable {
     /// Syncs what its thread has written.
     @FunctionalInterface
@@ -29,7 +29,7 @@ final class SyncGroup implements Closeable {
         IS_DONE
     }
 
-    /// Touched under the lock. Each is woken by itself, and only when there is news for it: several hundred may wait.
+    /// A waiting thread, guarded by the lock. Each has its own condition, because several hundred may wait.
     private final class Waiter {
         final Condition changed = lock.newCondition();
         Part part = Part.WAITS;
@@ -55,7 +55,7 @@ final class SyncGroup implements Closeable {
         this.fileSystem = fileSystem;
     }
 
-    /// Returns when all is durable that the calling thread has written and `single` would sync.
+    /// Returns once the calling thread's writes that `single` would sync are durable.
     void sync(Single single) throws IOException {
         var own = new Waiter();
         switch (takePart(own)) {
@@ -102,7 +102,7 @@ final class SyncGroup implements Closeable {
         try {
             fileSystem.sync();
         } catch (Throwable e) {
-            // Whatever it is: the others must not take their files for durable.
+            // Pass on every kind of failure: the other threads must not assume that their files are durable.
             failure = Optional.of(e);
             throw e;
         } finally {
@@ -143,7 +143,7 @@ final class SyncGroup implements Closeable {
         }
     }
 
-    /// How many wait for what is under way.
+    /// Returns the number of threads that wait for a running sync.
     int waiting() {
         lock.lock();
         try {
@@ -153,7 +153,7 @@ final class SyncGroup implements Closeable {
         }
     }
 
-    /// From now on everybody syncs what is its own.
+    /// Closes the shared sync. From now on each thread syncs its own files.
     @Override
     public void close() throws IOException {
         lock.lock();

@@ -42,7 +42,7 @@ final class SyncQueue {
         this.choice = choice;
     }
 
-    /// Turns that [#take] has at most.
+    /// Returns the maximum number of turns that [#take] can hand out now.
     int available() {
         return sharing ? 0 : waiting.size();
     }
@@ -81,7 +81,7 @@ final class SyncQueue {
         }
     }
 
-    /// Whoever asks for those taken from now on asks for their next turn. [#ended] follows.
+    /// Takes the next turn. A later request for one of its logs needs another sync. The caller must then call [#ended].
     Optional<Turn> take() {
         if (sharing || waiting.isEmpty()) {
             return Optional.empty();

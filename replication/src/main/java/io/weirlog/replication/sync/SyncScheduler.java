@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 /// Syncs logs on threads other than the shards', so that a shard keeps appending while the disk works. The next sync
 /// covers everything that was appended meanwhile (group commit).
 ///
-/// Each data directory has threads of its own ([DiskSyncs]). Where few of its logs wait, each is synced by itself,
-/// several beside each other; where many do, one call serves all ([SharedSync]), and those that come meanwhile wait
-/// for the next. Small appends go to the directory's journal instead, once it has one ([DiskJournal]).
+/// Each data directory has its own threads ([DiskSyncs]). If few logs wait, they are synced individually and in
+/// parallel. If many wait, one call serves all ([SharedSync]), and later arrivals wait for the next call. Small appends
+/// go to the directory's journal instead, once it has one ([DiskJournal]).
 ///
 /// Syncs that nobody waits for have a thread of their own. One of them may write out a whole segment of a topic with
 /// `durability=page-cache`, and acknowledgements of other topics must not wait behind it.
@@ -54,7 +54,7 @@ public final class SyncScheduler implements AutoCloseable {
         }
     }
 
-    /// A log whose syncs can be asked for.
+    /// A handle for requesting the syncs of one log.
     public record Ticket(Place awaited, Place flushed) {
         /// Asks for a sync that covers everything appended before this call. Asking again before it begins costs
         /// nothing.
@@ -68,12 +68,13 @@ public final class SyncScheduler implements AutoCloseable {
         }
     }
 
-    /// Opens what the data directories have of shared syncs, before their first log is opened.
+    /// Creates the scheduler, with shared syncs where the data directories support them. Call it before any log is
+    /// opened.
     public static SyncScheduler of(
             Storage storage, List<Path> folders, SyncConfig config, Execution execution, LongSupplier nanoTime) {
         var syncer = new SyncScheduler(storage, config, execution, nanoTime);
         for (var folder : config.shared() ? folders : List.<Path>of()) {
-            // Each queue has its own: a failure is told once to each, and one call does not wait for the other.
+            // Each queue has its own handle, so that each sees a failure once and neither waits for the other's call.
             syncer.add(folder, open(storage, folder), open(storage, folder));
         }
         return syncer;
@@ -116,7 +117,7 @@ public final class SyncScheduler implements AutoCloseable {
         all().forEach(DiskSyncs::closeJournal);
     }
 
-    /// @param synced told of each sync, with the end of what is durable
+    /// @param synced called after each sync with the durable end offset
     public synchronized Ticket ticket(PartitionLog log, Consumer<Offset> synced, Consumer<IOException> failed) {
         var disk = disks.computeIfAbsent(StorageFailures.folderOf(log.directory()), folder -> disk(folder, null, null));
         return new Ticket(

@@ -6,7 +6,7 @@ import io.weirlog.log.SharedSync;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/// One log's place in a [SyncQueue], and who is told of its syncs.
+/// One log's state in a [SyncQueue], with the callbacks for its syncs.
 ///
 /// ```
 /// state  event           next
@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 /// again  it has ended    waits
 /// ```
 ///
-/// So a log that is asked for during its sync takes no thread that could only wait for the same disk.
+/// So a request during a log's sync does not occupy a second thread, which could only wait for the same disk.
 final class WaitingLog implements SharedSync.Waiter {
     private final PartitionLog log;
     private final Consumer<Offset> synced;
     private final Consumer<IOException> failed;
-    /// By the queue, under its lock.
+    /// Changed only by the queue, under its lock.
     private State state = State.IDLE;
 
     private enum State {
@@ -53,7 +53,7 @@ final class WaitingLog implements SharedSync.Waiter {
         failed.accept(failure);
     }
 
-    /// Asks for a sync; true if the log has to wait for its turn from now on.
+    /// Requests a sync. Returns true if the caller must enqueue the log.
     boolean ask() {
         var starts = state == State.IDLE;
         state = switch (state) {
@@ -67,7 +67,7 @@ final class WaitingLog implements SharedSync.Waiter {
         state = State.SYNCS;
     }
 
-    /// Its sync has ended, whatever came of it; true if the log has to wait for its turn once more.
+    /// Ends the sync, successful or not. Returns true if the caller must enqueue the log again.
     boolean ends() {
         var again = state == State.AGAIN;
         state = again ? State.WAITS : State.IDLE;
