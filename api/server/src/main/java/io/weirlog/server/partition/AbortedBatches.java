@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What readers of committed records leave out of the batches that they were given.
+/// The aborted transactions of a read. Readers of committed records skip their batches.
 public final class AbortedBatches {
     public static final AbortedBatches NONE = new AbortedBatches(List.of());
 
@@ -41,7 +41,7 @@ public final class AbortedBatches {
         return transactions.isEmpty();
     }
 
-    /// As clients are told.
+    /// Returns the aborted transactions in the form that is sent to clients.
     public List<AbortedTransaction> transactions() {
         return transactions;
     }

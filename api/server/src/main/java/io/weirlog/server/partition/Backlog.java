@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 /// only the archive has, because monitoring must not download records.
 public final class Backlog {
     private static final int READ_BYTES = 16 * 1024;
-    /// Reads until the first record is found. It decides whether there is any lag, so it is worth more of them.
+    /// The maximum reads to find the first record. The limit is high, because that record decides whether there is lag.
     private static final int SEARCH_READS_MAX = 256;
     private static final int COUNT_READS_MAX = 16;
     /// A longer backlog is not counted after its first record: a few markers make no difference there.
@@ -62,7 +62,7 @@ public final class Backlog {
         return records;
     }
 
-    /// When the batch of the first record was begun; empty if no record was found, or it has no time.
+    /// Returns the first timestamp of the batch with the first record; empty if no record was found, or it has no time.
     public OptionalLong firstMillis() {
         return firstMillis;
     }

@@ -13,9 +13,9 @@ import java.util.Optional;
 /// @param expectedBaseOffset if present, append only if the log ends there
 /// @param imported whether the batch keeps the offsets that it had in another log, from `expectedBaseOffset` on
 /// @param deadlineNanos on the clock of [System#nanoTime]: when to answer at the latest
-/// @param peer whose share of the request memory the batch counts for; empty: nobody's
+/// @param peer the client whose share of the request memory is charged; empty if none is
 /// @param transactionalId of the producer, if the batch belongs to a transaction
-/// @param joins whether that makes the partition a part of the transaction; else it must be one already
+/// @param joins whether the append adds the partition to the transaction; otherwise it must have been added already
 /// @param startsAnywhere see [io.weirlog.replication.append.AppendCommand#startsAnywhere]
 public record BatchAppend(
         TopicPartition id,

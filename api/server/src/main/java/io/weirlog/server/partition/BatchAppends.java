@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The way into partitions for encoded batches, whatever protocol they came in. Thread-safe.
+/// The entry point for appends of encoded batches, shared by all protocols. Thread-safe.
 ///
 /// Takes request memory for each batch, checks it against its topic's settings, and hands it to the partition.
 public final class BatchAppends {
@@ -70,12 +70,12 @@ public final class BatchAppends {
 
     /// Appends one batch to a partition that this broker leads.
     ///
-    /// For protocols that cannot tell a client that the broker lacks memory: it would send a refused batch again,
-    /// behind later ones. So each batch takes its memory, even if there is too little. The caller begins no append
-    /// while the memory is full, so that the excess is at most one request for each of its threads, and what
-    /// unpacking a usual batch takes.
+    /// This is for protocols that cannot report a lack of memory, because the client would resend a refused batch
+    /// behind later ones. So each batch takes its memory even beyond the limit. The caller must begin no append while
+    /// the memory is full. That bounds the excess to one request for each of its threads, plus the memory to decompress
+    /// a typical batch.
     ///
-    /// @param outcomes told exactly once, on any thread, possibly before this returns: it must not block
+    /// @param outcomes called exactly once, on any thread, possibly before this returns; it must not block
     public void append(BatchAppend append, Consumer<AppendResult> outcomes) {
         var foreign = foreignProducer(
                 append.peer(), append.batch(), append.transactionalId().isPresent());
@@ -104,12 +104,12 @@ public final class BatchAppends {
                 : Optional.empty();
     }
 
-    /// @param peer empty if another broker has judged the append
+    /// @param peer empty if another broker has already authorized the append
     public Optional<Problem> foreignProducer(Optional<ClientIdentity> peer, long producerId, boolean inTransaction) {
         return peer.flatMap(client -> authorizer.producerRefusal(client, producerId, inTransaction));
     }
 
-    /// The same for the `producer.client_id` of plain records.
+    /// Returns the refusal of plain records whose `producer.client_id` this client may not use.
     public Optional<Problem> foreignName(Optional<ClientIdentity> peer, String name) {
         return peer.flatMap(client -> authorizer.producerNameRefusal(client, name));
     }
@@ -154,7 +154,7 @@ public final class BatchAppends {
         return admission;
     }
 
-    /// A fault is a refusal, too: the batch's memory would be lost for good.
+    /// Turns an unexpected exception into a refusal. Otherwise the batch's memory would leak.
     private Admission checkOrRefuse(BatchAppend append, MemoryShare share, Shortage shortage) {
         try {
             var image = metadata.image();
@@ -197,7 +197,7 @@ public final class BatchAppends {
         };
     }
 
-    /// Into this broker's partitions, for batches that have been checked.
+    /// Returns the appender for checked batches whose partitions this broker leads.
     public LocalAppends local() {
         return local;
     }

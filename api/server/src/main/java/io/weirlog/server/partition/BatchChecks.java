@@ -16,20 +16,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Checks batches that clients have encoded. A compressed one is unpacked for that, perhaps to a thousand times its
 /// size, and takes request memory meanwhile. Thread-safe.
 ///
-/// How large it becomes is known only when it is unpacked. So it is tried with what most batches need, and again
-/// with more if it is larger.
+/// The decompressed size is not known in advance. So the check first reserves enough for a typical batch, and retries
+/// with more if the batch is larger.
 final class BatchChecks {
     private static final int RATIO = 8;
     private static final int UNPACKED_BYTES_MIN = 1 << 20;
 
     private final RequestMemory memory;
-    /// One batch at a time needs no room: it may be larger, unpacked, than all of the memory for requests.
+    /// One batch at a time may be decompressed without a reservation, because it may need more than all request memory.
     private final AtomicBoolean exempt = new AtomicBoolean();
 
-    /// What becomes of a batch that there is no room to unpack.
+    /// The policy when there is too little memory to decompress a batch.
     enum Shortage {
         REFUSE,
-        /// What most batches need is taken all the same; one that needs more is refused.
+        /// Exceed the limit by the size of a typical batch. A batch that needs more may still be refused.
         EXCEED
     }
 
@@ -37,7 +37,7 @@ final class BatchChecks {
         this.memory = memory;
     }
 
-    /// @param peer for whom the batch takes memory
+    /// @param peer the client that is charged for the memory
     /// @return empty if there is not enough memory for now
     Optional<BatchCheckResult> check(
             Optional<ClientIdentity> peer,
@@ -69,7 +69,7 @@ final class BatchChecks {
                 && invalid.reason() == BatchCheckResult.Reason.DECOMPRESSED_TOO_LARGE;
     }
 
-    /// @param exceedingMax up to which size the room is taken even if it is not there, in bytes
+    /// @param exceedingMax the largest reservation that may exceed the memory limit, in bytes
     private Optional<BatchCheckResult> unpack(
             Optional<ClientIdentity> peer,
             ByteBuffer batch,

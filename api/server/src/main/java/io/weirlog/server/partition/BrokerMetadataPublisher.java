@@ -155,7 +155,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         hosted(topic).forEach(partition -> partitions.assignments().assign(assignment(image, topic, partition)));
     }
 
-    /// A partition that was moved away from here is not kept.
+    /// Assigns one partition, or removes its replica if this broker no longer hosts it.
     private void assign(MetadataImage image, TopicImage topic, int number) {
         var partition = topic.partitions().get(number);
         if (partition.isHostedBy(self)) {
@@ -176,7 +176,8 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 .forEach(broker -> standingChanged(assigned, broker));
     }
 
-    /// Leaders have to know who of their followers may join the in-sync set, and in which life.
+    /// Updates the partitions led here that have a replica on `broker`. Their leaders need its broker epoch, and
+    /// whether it may join in-sync sets.
     private void standingChanged(MetadataImage image, BrokerId broker) {
         if (broker.equals(self)) {
             return;
@@ -241,7 +242,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     /// Waits until this broker has followed the metadata up to `metadataIndex`, and its own partitions of these topics
     /// are open in their roles, or have failed to.
     ///
-    /// @return false if the time was not enough
+    /// @return false on timeout
     public boolean awaitOpen(Collection<TopicImage> topics, long metadataIndex, Duration timeout)
             throws InterruptedException {
         var nanosLeft = timeout.toNanos();

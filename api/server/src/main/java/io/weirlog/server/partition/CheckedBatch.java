@@ -2,7 +2,7 @@ package io.weirlog.server.partition;
 
 /// A batch that may enter the log, on its way to the leader of its partition, wherever that is.
 ///
-/// @param append its batch is owned by whoever has this in hand
+/// @param append the request; the holder of this record owns its batch
 /// @param topic the topic's name
 /// @param offsetCount how many offsets it takes
 /// @param memory to be given back once the append is answered

@@ -29,7 +29,7 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
     private final long deadlineNanos;
     /// Ends the current wait.
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
-    /// The time is over: the reader gets what there is.
+    /// Set when the wait has expired: the next read is answered, however little it finds.
     private volatile boolean last;
 
     private volatile boolean over;

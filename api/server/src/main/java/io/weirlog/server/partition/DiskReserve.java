@@ -19,8 +19,8 @@ import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps producers from taking the last of a disk. The rest is for what has to go on: deletion, compaction, the offsets
-/// of groups and the metadata all write something before they free anything, and a write that fails costs a partition.
+/// Keeps producers from filling a disk completely. The reserve is for work that must continue: deletion, compaction,
+/// group offsets and the metadata all write before they free space, and a failed write takes a partition offline.
 ///
 /// ```
 /// left on the disk          producers   replicas of what others lead
@@ -29,17 +29,17 @@ import org.slf4j.LoggerFactory;
 /// less                      refused     stop, and leave the in-sync sets
 /// ```
 ///
-/// So where all disks fill alike their leaders refuse first, and no replica falls behind; a disk that fills sooner than
-/// its leaders' costs only the replicas on it.
+/// So if all disks fill at the same rate, leaders refuse appends first and no replica falls behind. A disk that fills
+/// sooner than those of its leaders stops only its own replicas.
 ///
-/// The disks are looked at every [#MEASURE_MILLIS]: what arrives meanwhile may go into the reserve.
+/// Free space is measured every [#MEASURE_MILLIS], so appends between two measurements may use some of the reserve.
 public final class DiskReserve implements DiskSpace, AutoCloseable {
-    /// What the machine's own disks have left for this process.
+    /// Measures the space that this process may still use on a real disk.
     public static final ToLongFunction<Path> DISKS = folder -> folder.toFile().getUsableSpace();
 
     static final long MEASURE_MILLIS = 200;
 
-    /// What replicas want to find before they go on, however small the reserve is.
+    /// The minimum free space for stopped replicas to resume, however small the reserve is.
     private static final long RESUME_BYTES_MIN = 16L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
@@ -72,7 +72,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         }
     }
 
-    /// Measures, and goes on doing so until it is closed.
+    /// Measures the free space now, and then periodically until it is closed.
     ///
     /// @param folders the data directories
     /// @param usableBytes of the disk under a folder
@@ -139,7 +139,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         }
     }
 
-    /// Whether there is anything to look for at all.
+    /// Returns whether any data directory is full, so that callers can usually skip `isFull`.
     public boolean anyIsFull() {
         return anyIsFull;
     }
@@ -168,7 +168,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     /// @param full whether appends are refused
     public record Room(Path folder, long usableBytes, double hoursToFull, boolean full) {}
 
-    /// As it was measured last.
+    /// Returns the latest measurement of each data directory.
     public List<Room> rooms() {
         return directories.stream()
                 .map(directory ->

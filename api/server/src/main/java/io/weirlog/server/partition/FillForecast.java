@@ -3,7 +3,7 @@ package io.weirlog.server.partition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// When a disk will be full if it goes on filling as in the last hour.
+/// Estimates when a disk will be full, from its fill rate over the last hour.
 final class FillForecast {
     private static final long SAMPLE_MILLIS = 60_000;
     private static final int SAMPLES_MAX = 60;

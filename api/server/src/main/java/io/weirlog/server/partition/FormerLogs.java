@@ -61,7 +61,7 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
                 .isPresent();
     }
 
-    /// A snapshot replaces the events before it: whatever it does not give to this broker was taken from it.
+    /// Removes the replicas that the snapshot no longer assigns to this broker. No events will announce their removal.
     void afterSnapshot(MetadataImage image) {
         var hosted = partitions.hosted().ids();
         var deleted = image.deletedTopics();

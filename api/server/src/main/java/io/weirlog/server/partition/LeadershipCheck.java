@@ -17,11 +17,11 @@ public final class LeadershipCheck {
         this.partitions = partitions;
     }
 
-    /// To be asked after the judgement.
+    /// Confirms the leadership. Call it after computing the answer, not before.
     ///
-    /// @param epoch under which it was made
-    /// @return completes on any thread, possibly before this returns; false: another broker is to be asked, or this
-    ///     one again
+    /// @param epoch the leader epoch in which the answer was computed
+    /// @return completes on any thread, possibly before this returns; false if the leadership is not confirmed, so that
+    ///     the client must retry here or at another broker
     public CompletableFuture<Boolean> in(TopicPartition id, LeaderEpoch epoch) {
         return partitions.confirmLeader(id, epoch, TIMEOUT).exceptionally(_ -> false);
     }

@@ -45,7 +45,7 @@ public final class LocalAppends {
         this.exclusiveTransactions = dependencies.authorizer().enforces();
     }
 
-    /// @param bytes the append's, or another owner of the same: closed as soon as they are not needed any more
+    /// @param bytes the append's payload, or another reference to it; closed as soon as it is no longer needed
     public void append(CheckedBatch batch, ReceivedPayload bytes, Consumer<AppendResult> outcomes) {
         var append = batch.append();
         var id = append.id();
@@ -80,12 +80,13 @@ public final class LocalAppends {
     }
 
     private boolean isOnFullDisk(TopicPartition id) {
-        // One that this broker does not lead is refused for that.
+        // If this broker is not the leader, the append is refused for that reason instead.
         return partitions.view(id).orElse(null) instanceof PartitionView.Leading view
                 && disk.isFull(view.log().directory());
     }
 
-    /// On the partition's owner thread, in the role that judged.
+    /// Delivers the result. A refusal that depends on the log first needs a proof of leadership. Such a refusal arrives
+    /// on the partition's owner thread, while the role that made it is still current.
     private void tell(TopicPartition id, AppendResult result, Consumer<AppendResult> outcomes) {
         if (result instanceof AppendResult.NotAppended(var refusal) && judgesLog(refusal)) {
             var _ = stillLeads(id).thenAccept(leads -> outcomes.accept(outcome(id, leads ? result : NOT_LEADER)));
@@ -100,7 +101,8 @@ public final class LocalAppends {
                 : CompletableFuture.completedFuture(false);
     }
 
-    /// A partition that was deleted has no leader any more, and will have none.
+    /// Records a refusal. For a deleted partition it replaces "not leader" with "unknown partition", since no leader
+    /// will come.
     private AppendResult outcome(TopicPartition id, AppendResult result) {
         if (result instanceof AppendResult.NotAppended(AppendRefusal.NotLeader _)
                 && metadata.image().partition(id).isEmpty()) {
@@ -110,7 +112,7 @@ public final class LocalAppends {
         return result;
     }
 
-    /// Whether it is said of the log as this broker knows it: true if it still leads.
+    /// Returns whether the refusal depends on this broker's log, and so is valid only if this broker still leads.
     private static boolean judgesLog(AppendRefusal refusal) {
         return switch (refusal) {
             case AppendRefusal.UnexpectedOffset _,

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 /// Delays requests that name a topic or partition unknown to this broker until its metadata are as new as the request.
 /// Other brokers may know the name already. Thread-safe.
 final class MetadataWait implements MetadataListener {
-    /// Where no controller tells how new the metadata have to be.
+    /// The longest wait, for when no controller confirms that the metadata are up to date.
     private static final long WAIT_MILLIS_MAX = 1_000;
-    /// More are judged at once.
+    /// Requests beyond this number proceed without waiting.
     private static final int WAITING_MAX = 1_000;
 
     private final Supplier<CompletableFuture<Void>> caughtUp;
@@ -32,25 +32,26 @@ final class MetadataWait implements MetadataListener {
         }
     }
 
-    /// @param caughtUp completes once the metadata here have what anybody was told of before; fails if nobody can
-    ///     tell
-    /// @param executor where requests go on
+    /// @param caughtUp completes once the local metadata include all changes acknowledged so far; fails if that cannot
+    ///     be confirmed
+    /// @param executor resumes the requests that have waited
     MetadataWait(Supplier<CompletableFuture<Void>> caughtUp, Executor executor) {
         this.caughtUp = caughtUp;
         this.executor = executor;
     }
 
-    /// Completes at once if it is so, or else on the executor, as soon as it is or surely is not.
+    /// Completes at once if `arrived` is true. Otherwise it completes on the executor once `arrived` is true, the
+    /// metadata have caught up, or the wait times out.
     CompletableFuture<Void> await(BooleanSupplier arrived) {
         if (arrived.getAsBoolean() || waiting.size() >= WAITING_MAX) {
             return CompletableFuture.completedFuture(null);
         }
         var waiter = new Waiter(arrived, new CompletableFuture<>());
         waiting.add(waiter);
-        // A change between the two looks told nobody.
+        // Check again: a change just before the waiter was added has not notified it.
         waiter.look();
-        // Appends come on the network's threads, and this node's own member of the quorum may wait for its disk
-        // before it takes the question.
+        // Use the executor, because appends arrive on network threads, and this node's quorum member may block on its
+        // disk before it accepts the request.
         executor.execute(() -> {
             var _ = caughtUp.get().thenRun(() -> waiter.over.complete(null));
         });

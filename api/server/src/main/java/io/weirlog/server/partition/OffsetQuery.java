@@ -2,12 +2,12 @@ package io.weirlog.server.partition;
 
 import io.weirlog.common.LeaderEpoch;
 
-/// Which offset of a partition is looked for.
+/// The kinds of offset lookup in a partition.
 public sealed interface OffsetQuery {
-    /// The first that can be read.
+    /// The first readable offset.
     record Earliest() implements OffsetQuery {}
 
-    /// The first that the leader has on its own disk.
+    /// The first offset on the leader's own disk.
     record EarliestLocal() implements OffsetQuery {}
 
     /// The last in the archive (KIP-1005); [OffsetResult.TooLate] if that has no records.
@@ -19,13 +19,13 @@ public sealed interface OffsetQuery {
     /// One past the last that can be read.
     record Latest() implements OffsetQuery {}
 
-    /// This one, if a reader can begin there. As the client gives it: an offset that the log does not have is refused.
+    /// The given offset, if a reader can begin there. It is unvalidated client input, and is refused if out of range.
     record At(long offset) implements OffsetQuery {}
 
-    /// That of the first record that is not earlier than the time.
+    /// The offset of the first record whose timestamp is at or after the given time.
     record AtTime(long timestampMillis) implements OffsetQuery {}
 
-    /// That of the first of the records with the latest time (KIP-734).
+    /// The offset of the first record with the largest timestamp (KIP-734).
     record LatestTime() implements OffsetQuery {}
 
     /// The end of the latest epoch that is not after this one (KIP-279).

@@ -42,7 +42,7 @@ final class OffsetSearch {
                                 ? written(view.archive().map(ArchiveHead::end).orElseGet(view::start))
                                 : none());
             case OffsetQuery.At(var offset) -> given(offset);
-            // They would tell a watermark that may be earlier than what a former leader told.
+            // These answers depend on the watermark, which may still be below the one that a former leader reported.
             case OffsetQuery.Latest _, OffsetQuery.AtTime _, OffsetQuery.LatestTime _
             when !view.knowsItsEnd() -> ProvisionalResult.surely(new OffsetResult.Refused(new ReadRefusal.Loading()));
             case OffsetQuery.Latest() -> ProvisionalResult.in(epoch, found(end));
@@ -56,9 +56,9 @@ final class OffsetSearch {
         };
     }
 
-    /// The end of an epoch, and of what compaction has left empty behind it: a replica that copied such a log takes
-    /// the gap for a part of the next epoch. Readers beyond it have lost nothing, for the first batch of each epoch
-    /// stays.
+    /// Extends the end of an epoch over any gap that compaction left after it. A replica that copied such a log counts
+    /// the gap as part of the next epoch. Readers past the epoch's end have then lost nothing, because compaction keeps
+    /// the first batch of each epoch.
     static Offset withGap(TieredLog log, Offset epochEnd) throws IOException {
         if (!log.local().config().wasCompacted()) {
             return epochEnd;

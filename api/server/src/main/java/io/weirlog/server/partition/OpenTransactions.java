@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 
 /// Says whether a transaction is open, before its first batch in a partition is appended. Thread-safe.
 public interface OpenTransactions {
-    /// There are none.
+    /// Reports every transaction as not open.
     OpenTransactions NONE = (_, _, _, _, _) -> CompletableFuture.completedFuture(new Confirmation.NotOpen());
 
-    /// Does not block. While the transaction before is about to end, the answer waits for its markers.
+    /// Checks the transaction without blocking. If the previous one is still ending, the answer waits for its markers.
     ///
     /// @param join whether to add the partition to the transaction (KIP-890), or only to look whether it was added
     CompletableFuture<Confirmation> confirm(
@@ -23,7 +23,7 @@ public interface OpenTransactions {
         /// Another instance has taken over the transactional id.
         record Fenced(short currentEpoch) implements Confirmation {}
 
-        /// Nobody can tell at the moment.
+        /// The state of the transaction cannot be determined right now.
         record Unavailable(String why) implements Confirmation {}
     }
 }

@@ -14,9 +14,9 @@ public sealed interface PartitionReadResult {
     ///     receiver closes it
     /// @param highWatermark the one that bounded the read: a reader who has everything waits until it rises
     ///     ([io.weirlog.replication.ReplicaManager#watch])
-    /// @param toldWatermark the one to tell clients: that of a new leader lags for a moment, and must not seem to
-    ///     go back (KIP-207)
-    /// @param lastStableOffset what is before it is decided; never after `highWatermark`
+    /// @param toldWatermark the high watermark to report to clients. A new leader's own lags briefly, and clients must
+    ///     not see it go back (KIP-207)
+    /// @param lastStableOffset all transactions before it have ended; never after `highWatermark`
     /// @param leaderEpoch the partition's, as this broker knows it
     /// @param aborted for readers of committed records: the aborted transactions that have something in the slice
     /// @param download present if the slice is empty because the archive's cache lacks the records. The reader
@@ -36,7 +36,7 @@ public sealed interface PartitionReadResult {
             return lastStableOffset.isBefore(highWatermark) ? lastStableOffset : toldWatermark;
         }
 
-        /// Where everything ends that a reader may have.
+        /// Returns the end of the readable records to report to a client with this isolation level.
         public Offset toldEnd(IsolationLevel isolation) {
             return switch (isolation) {
                 case READ_UNCOMMITTED -> toldWatermark;

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// Reads this broker's partitions for clients of any protocol, never past the high watermark. Thread-safe; a read may
 /// wait for a disk, but never for the archive's store.
 ///
-/// What a client takes for final, such as a truncation or the log's end, is only said once this broker has made sure
-/// that it still leads; otherwise the answer is [ReadRefusal.NotLeader].
+/// Answers that a client treats as final, such as a truncation or the log end, are given only after this broker has
+/// confirmed that it still leads. Otherwise the answer is [ReadRefusal.NotLeader].
 ///
 /// A reader that gave its rack may read from a follower, too (KIP-392): from one that is in sync, up to the watermark
 /// that it knows. Cases that this follower cannot decide go to the leader.
@@ -39,7 +39,8 @@ public final class PartitionReads {
     private static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
     /// A broker that forwards a lookup waits a second longer.
     private static final long ARCHIVE_LOOKUP_MILLIS_MAX = 4_000;
-    /// One is the rule. The end of an epoch in a formerly compacted log also needs a footer and a block.
+    /// A lookup usually needs one download. The end of an epoch in a formerly compacted log also needs a footer and a
+    /// block.
     private static final int ARCHIVE_LOOKUP_DOWNLOADS_MAX = 3;
 
     private final ReplicaManager partitions;
@@ -60,7 +61,7 @@ public final class PartitionReads {
 
     /// Looks up an offset at the partition's leader.
     ///
-    /// @param isolation whether what is not decided yet counts as there
+    /// @param isolation whether the lookup ends at the high watermark or at the last stable offset
     /// @return completes on any thread, possibly before this returns
     public CompletableFuture<OffsetResult> list(TopicPartition id, OffsetQuery query, IsolationLevel isolation) {
         return list(id, query, isolation, ARCHIVE_LOOKUP_DOWNLOADS_MAX);
@@ -249,7 +250,7 @@ public final class PartitionReads {
         }
     }
 
-    /// The end of what can be read, where this broker leads the partition.
+    /// Returns the high watermark; empty unless this broker leads the partition.
     public OptionalLong highWatermark(TopicPartition id) {
         return view(id) instanceof PartitionView.Leading leader
                 ? OptionalLong.of(leader.highWatermark().value())

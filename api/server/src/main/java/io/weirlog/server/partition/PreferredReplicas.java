@@ -5,7 +5,7 @@ import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.v1.PreferredReplica;
 import java.util.Optional;
 
-/// Where readers had better go (KIP-392): to a follower in their own rack, if the leader is not in it.
+/// Chooses the preferred read replica (KIP-392): a follower in the reader's rack, if the leader is not in it.
 public final class PreferredReplicas {
     private final TopicLookup topics;
 
@@ -13,9 +13,8 @@ public final class PreferredReplicas {
         this.topics = topics;
     }
 
-    /// A follower in this rack that is in sync and stays in service; several share the partitions between them. Only
-    /// the
-    /// leader tells.
+    /// Returns an in-sync follower in this rack that is neither fenced nor draining. Partitions are spread over several
+    /// such followers. Empty unless this broker is the leader.
     public Optional<PreferredReplica> in(String rack, TopicPartition id) {
         var image = topics.image();
         var partition = image.partition(id);

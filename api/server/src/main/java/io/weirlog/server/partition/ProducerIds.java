@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Producer ids that nobody else has. The metadata give them in blocks; the next is asked for before the last is used
-/// up, so that hardly anybody waits. Thread-safe: the lock is held only to count.
+/// Hands out producer ids that are unique in the cluster. The controller allocates them in blocks. The next block is
+/// requested before the current one runs out, so callers rarely wait. Thread-safe: the lock covers only the
+/// bookkeeping.
 public final class ProducerIds {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
     private static final int WAITERS_MAX = 10_000;
@@ -39,12 +40,12 @@ public final class ProducerIds {
     private boolean asking;
     private Optional<BrokerEpoch> epoch = Optional.empty();
 
-    /// What is left of one, at least one id.
+    /// The unused part of a block, with at least one id.
     ///
     /// @param index of the metadata that gave it
     private record Block(long first, long end, long index) {}
 
-    /// There is no id to be had now.
+    /// Signals that no producer id is available right now.
     public static final class NoneLeftException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

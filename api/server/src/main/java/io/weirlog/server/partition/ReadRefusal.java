@@ -3,7 +3,7 @@ package io.weirlog.server.partition;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 
-/// Why a partition cannot be read here, or not so.
+/// The reason why this broker refuses a read or an offset lookup.
 public sealed interface ReadRefusal {
     /// The download continues, so a retry may succeed.
     ReadRefusal SLOW_ARCHIVE = new StorageFailed("the archive's store does not answer in time");
@@ -18,9 +18,9 @@ public sealed interface ReadRefusal {
     /// The log has the offsets from `start` up to, not including, `end`; a reader may also begin at `end`.
     record OutOfRange(Offset start, Offset end) implements ReadRefusal {}
 
-    /// The reader has read what is not in the log any more: of its past, only what is before `endOffset` remains.
+    /// The reader has read records that were since truncated. Only those before `endOffset` remain in the log.
     ///
-    /// @param epoch the last one that both know
+    /// @param epoch the log's latest epoch that is not after the reader's
     record Truncated(LeaderEpoch epoch, Offset endOffset) implements ReadRefusal {}
 
     /// The reader names a leader epoch that the partition has not had yet.
@@ -28,7 +28,7 @@ public sealed interface ReadRefusal {
     /// @param current the latest
     record UnknownEpoch(LeaderEpoch current) implements ReadRefusal {}
 
-    /// The log's files did not give what was asked for.
+    /// The log's files could not be read.
     sealed interface Unreadable extends ReadRefusal {}
 
     /// A bound of the broker is reached: `limit` names it.

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// The latest appends to each partition that this broker turned away, or could not bring to an end, whatever protocol
-/// they came in. So somebody who asks later why they were refused gets the same answer as their clients.
+/// Remembers each partition's recent appends that were refused or had an unknown outcome, in any protocol. A later
+/// diagnosis can then show the same error that the clients got.
 public final class RefusedAppends {
-    /// Refusals that are further apart have nothing to do with each other.
+    /// A longer gap between two refusals starts a new series.
     private static final long GAP_MILLIS_MAX = Duration.ofMinutes(10).toMillis();
-    /// Beyond, all are forgotten, and noted anew.
+    /// When more partitions have refusals, all entries are cleared.
     private static final int PARTITIONS_MAX = 10_000;
 
     private final Map<TopicPartition, Noted> noted = new ConcurrentHashMap<>();
@@ -25,7 +25,7 @@ public final class RefusedAppends {
 
     /// @param count since `first`
     /// @param reason of the last one, an [ErrorReason] without its prefix
-    /// @param message that its client was told
+    /// @param message the error message that the client got
     public record Refusals(long count, Instant first, Instant last, String reason, String message) {}
 
     void note(TopicPartition id, AppendResult outcome) {
@@ -43,7 +43,7 @@ public final class RefusedAppends {
                         : new Noted(known.count() + 1, known.firstMillis(), nowMillis, outcome));
     }
 
-    /// Who is told that another broker leads, or that a topic is gone, goes there or gives up: that is no trouble.
+    /// "Not leader" and "unknown partition" do not count, because the client simply redirects or gives up.
     private static boolean isRefusal(AppendResult outcome) {
         return switch (outcome) {
             case AppendResult.InLog _ -> false;

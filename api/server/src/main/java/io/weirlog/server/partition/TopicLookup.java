@@ -34,13 +34,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds topics and partitions in the newest metadata, and says what is wrong with a name that leads nowhere.
+/// Finds topics and partitions in the newest metadata, and builds the errors for unknown names.
 public final class TopicLookup {
     private static final Logger LOG = LoggerFactory.getLogger(TopicLookup.class);
 
     private final MetadataFeed feed;
     private final BrokerId self;
-    /// Empty for what other brokers pass on.
+    /// Empty for requests that other brokers forward.
     private final Optional<MetadataWait> metadataWait;
 
     /// A topic, or a partition of one, as a request names it.
@@ -48,15 +48,16 @@ public final class TopicLookup {
     /// @param topicId empty if any will do
     public record Named(String topic, ByteString topicId, OptionalInt partition) {}
 
-    /// What a name leads to.
+    /// The result of a lookup: the topic, or an error.
     public sealed interface Found {
         record Topic(TopicImage topic) implements Found {}
 
         record Nothing(Problem problem) implements Found {}
     }
 
-    /// @param caughtUp completes once `feed` has what anybody was told of before; fails if nobody can tell
-    /// @param executor where requests go on that waited for the metadata
+    /// @param caughtUp completes once `feed` includes all changes acknowledged so far; fails if that cannot be
+    ///     confirmed
+    /// @param executor resumes the requests that have waited for the metadata
     public TopicLookup(
             MetadataFeed feed, BrokerId self, Supplier<CompletableFuture<Void>> caughtUp, Executor executor) {
         this(feed, self, Optional.of(new MetadataWait(caughtUp, executor)));
@@ -68,31 +69,31 @@ public final class TopicLookup {
         this.metadataWait = metadataWait;
     }
 
-    /// For what other brokers pass on. They know the partitions that they name: what this broker does not know, it
-    /// has not heard of yet, and they ask again.
+    /// Returns a lookup for requests that other brokers forward. The sender knows the partition, so an unknown name
+    /// means that this broker's metadata lag. The lookup does not wait, and the sender retries.
     public TopicLookup forBrokers() {
         return new TopicLookup(feed, self, Optional.empty());
     }
 
-    /// To be told of changes of the metadata.
+    /// Returns the listeners that must be registered for metadata changes.
     public List<MetadataListener> listeners() {
         return List.copyOf(metadataWait.stream().toList());
     }
 
-    /// Completes at once if all of these can be found, or else as soon as they can, or as it is certain that they
-    /// are not there. In the latter cases on the executor for that.
+    /// Completes at once if all names are known. Otherwise it completes on the executor once they are known, the
+    /// metadata have caught up without them, or a second has passed.
     public CompletableFuture<Void> onceKnown(Collection<Named> names) {
         return onceKnown(names, List.of());
     }
 
-    /// The same for topics that are named by their ids alone, too.
+    /// Like the overload for names, but also waits for topics that are identified only by id.
     public CompletableFuture<Void> onceKnown(Collection<Named> names, Collection<TopicId> ids) {
         return once(() -> names.stream().allMatch(this::isKnown)
                 && ids.stream().allMatch(id -> image().topic(id).isPresent()));
     }
 
-    /// Completes once the metadata here have what anybody was told of before, or after a second if nobody can tell: for
-    /// changes that are worked out from them.
+    /// Completes once the local metadata include all changes acknowledged so far, or after a second at most. Use it
+    /// before computing a change from the metadata.
     public CompletableFuture<Void> newest() {
         return once(() -> false);
     }
@@ -101,8 +102,8 @@ public final class TopicLookup {
         return metadataWait.map(known -> known.await(arrived)).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /// Goes on with a call once that is complete: at once and here if it is, so that nothing is left unanswered
-    /// whatever `next` throws.
+    /// Runs `next` once `known` completes. If it is complete already, `next` runs on this thread and its exceptions
+    /// reach the caller. Otherwise an exception fails `response`, so the call is never left unanswered.
     public static void then(CompletableFuture<Void> known, StreamObserver<?> response, Runnable next) {
         if (known.isDone()) {
             next.run();
@@ -121,14 +122,13 @@ public final class TopicLookup {
                 .thenComposeAsync(_ -> next.get(), Context.current().fixedContextExecutor(Runnable::run));
     }
 
-    /// Also true of what cannot be a name.
+    /// Also returns true for an empty topic name or a negative partition, because waiting cannot help them.
     private boolean isKnown(Named named) {
         return named.topic().isEmpty()
                 || (named.partition().isPresent() && named.partition().getAsInt() < 0)
                 || findNow(named.topic(), named.topicId(), named.partition()) instanceof Found.Topic;
     }
 
-    /// The broker that this is.
     public BrokerId self() {
         return self;
     }
@@ -179,7 +179,7 @@ public final class TopicLookup {
         return new Found.Topic(topic.get());
     }
 
-    /// What is wrong with the name of a partition that is not there.
+    /// Returns the error for a missing partition: unknown topic or unknown partition.
     public Problem unknown(String topic, int partition) {
         return image().topic(topic)
                 .map(found -> ServerProblems.unknownPartition(
@@ -187,7 +187,7 @@ public final class TopicLookup {
                 .orElseGet(() -> ServerProblems.unknownTopic(topic));
     }
 
-    /// The partition's leader as clients are told; empty if it has none.
+    /// Returns the partition's leader in the form that is sent to clients; empty if it has none.
     public Optional<Leader> leader(PartitionImage partition) {
         return partition
                 .leader()
@@ -213,8 +213,9 @@ public final class TopicLookup {
         return image().partition(id).flatMap(this::leader);
     }
 
-    /// What a broker says that does not lead the partition, or not yet: who does. A leader that is still opening
-    /// its log is ready soon. A partition that was found before and is not there any more was deleted.
+    /// Returns the error for a partition that this broker does not lead, or not yet. It names the leader if that is
+    /// another broker, and asks for a retry if the leader is not ready. A partition that has vanished since its lookup
+    /// was deleted.
     public Problem notLeader(String topic, TopicPartition id) {
         if (metadataWait.isPresent() && image().partition(id).isEmpty()) {
             return ServerProblems.unknownTopic(topic);

@@ -20,7 +20,7 @@ public final class TopicSettings {
     private final Map<TopicId, Parsed> byTopic = new ConcurrentHashMap<>();
     private final Duration producerExpiration;
 
-    /// @param compression what plain records are compressed with; empty: as the writer likes
+    /// @param compression the codec for plain records; empty if the producer chooses
     /// @param minInSyncReplicas `min.insync.replicas`
     /// @param uncleanElection `unclean.leader.election.enable`
     public record Settings(

@@ -20,7 +20,7 @@ record TransactionGate(
         boolean joins,
         boolean exclusive)
         implements InTransaction.Gate {
-    /// What a batch has to do with a transaction; empty if it is in none.
+    /// Returns the transaction check for a batch; empty if the batch is not transactional.
     static Optional<InTransaction> of(BatchAppend append, OpenTransactions transactions, boolean exclusive) {
         if (append.transactionalId().isEmpty()) {
             return Optional.empty();
