@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /// Reads and writes PEM (RFC 7468).
 public final class Pem {
-    /// More than any chain needs: a path that leads to something else must not fill the memory.
+    /// Larger than any certificate chain. The limit keeps a wrong path from filling the memory.
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     private static final String CERTIFICATE = "CERTIFICATE";
@@ -34,7 +34,7 @@ public final class Pem {
     private static final Pattern ENCRYPTED =
             Pattern.compile("-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: *4, *ENCRYPTED");
 
-    /// A private key names its own algorithm, but the JDK wants to be told.
+    /// The algorithms to try in turn. A PKCS #8 key names its own, but the JDK needs it in advance.
     private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
 
     private Pem() {}
@@ -65,7 +65,7 @@ public final class Pem {
         }
     }
 
-    /// All certificates in the order in which they stand there, at least one.
+    /// Returns the file's certificates in order. Fails if there is none.
     public static List<X509Certificate> certificates(Path file, byte[] content) throws TlsFileException {
         List<X509Certificate> certificates = new ArrayList<>();
         Matcher blocks = BLOCK.matcher(new String(content, StandardCharsets.ISO_8859_1));
@@ -130,7 +130,7 @@ public final class Pem {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(spec);
             } catch (InvalidKeySpecException e) {
-                // It is of another one.
+                // The key may use another algorithm, so try the next.
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("the Java runtime lacks " + algorithm, e);
             }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 
-/// The bytes of the files, or why they cannot be read: it shows whether anything has changed since.
+/// The bytes of the TLS files, or the error from reading them. A reload compares two of these to detect changes.
 final class TlsContent {
     private final byte[] certificate;
     private final byte[] key;

@@ -94,7 +94,7 @@ public final class TlsContext extends SslContext {
         return jdk;
     }
 
-    /// Describes the setting of the JDK for which `auto` does without BoringSSL, if there is one.
+    /// Describes the JDK setting that makes `auto` avoid BoringSSL, if there is one.
     public Optional<String> jdkSetting() {
         return jdkSetting;
     }

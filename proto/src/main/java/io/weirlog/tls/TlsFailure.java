@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Says in plain words why a TLS connection did not come about.
+/// Explains in plain words why a TLS connection could not be established.
 ///
-/// @param kind of few, for metrics
-/// @param message for people
+/// @param kind a coarse category, for metrics
+/// @param message a human-readable explanation
 public record TlsFailure(Kind kind, String message) {
     private static final int CAUSES_MAX = 16;
-    /// As the JDK and as BoringSSL report an alert of the other side.
+    /// Matches a peer's alert in the messages of both the JDK and BoringSSL.
     private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
     public enum Kind {
@@ -24,12 +24,12 @@ public record TlsFailure(Kind kind, String message) {
         UNKNOWN_AUTHORITY,
         WRONG_HOST,
         NOT_ALLOWED,
-        /// The other side did not accept what was shown to it.
+        /// The peer refused this side's certificate.
         REFUSED_BY_PEER,
         OTHER
     }
 
-    /// Empty if `failure` has nothing to do with TLS: a connection that only broke, too.
+    /// Classifies a failure. Returns empty if it is unrelated to TLS, which includes a connection that merely broke.
     public static Optional<TlsFailure> of(@Nullable Throwable failure) {
         Throwable cause = failure;
         Optional<TlsFailure> general = Optional.empty();
@@ -61,7 +61,7 @@ public record TlsFailure(Kind kind, String message) {
         if (alert.find()) {
             return Optional.of(ofAlert(alert.group(1).toLowerCase(Locale.ROOT)));
         }
-        // Netty's; it is not among what this module knows.
+        // Netty's exception is matched by name, because Netty is optional in this module.
         if (type.equals("NotSslRecordException") || message.startsWith("Unsupported or unrecognized SSL message")) {
             return Optional.of(new TlsFailure(Kind.PLAINTEXT, "the other side does not speak TLS"));
         }

@@ -1,6 +1,6 @@
 package io.weirlog.tls;
 
-/// A file with certificates or a key is of no use. The message names it and says what to do.
+/// A certificate or key file is unusable. The message names the file and says what to do.
 public final class TlsFileException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -3,12 +3,12 @@ package io.weirlog.tls;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Where one side of TLS connections has its certificates from; all files are PEM.
+/// The PEM files for one side of a TLS connection.
 ///
-/// @param own what it shows to the other side; absent: nothing, which only clients may do
-/// @param authorities the certificates of the authorities that sign for those whom it trusts
+/// @param own the certificate and key that this side presents; only clients may omit them
+/// @param authorities the certificates of the trusted authorities (CAs)
 public record TlsFiles(Optional<Own> own, Path authorities) {
-    /// @param certificate the certificate, and those between it and the authority's after it
+    /// @param certificate the leaf certificate, followed by any intermediate ones
     /// @param key its private key, not encrypted
     public record Own(Path certificate, Path key) {}
 

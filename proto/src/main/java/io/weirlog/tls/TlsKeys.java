@@ -8,8 +8,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// The certificates that TLS connections are made with. They are read again by [#reload]: connections that begin later
-/// use the new ones, those that are open stay as they are. Thread-safe.
+/// The certificates and key for TLS connections. After [#reload], new connections use the new files and open ones are
+/// unaffected. Thread-safe.
 public final class TlsKeys {
     private final TlsFiles files;
     private final OwnKeys own = new OwnKeys();
@@ -19,13 +19,13 @@ public final class TlsKeys {
     private @Nullable TlsContent suspect;
     private boolean told;
 
-    /// What came of looking at the files.
+    /// The result of a reload.
     public sealed interface Reload {
         record Unchanged() implements Reload {}
 
         record Changed() implements Reload {}
 
-        /// The files have changed into something of no use; what was there before stays in use. Told once.
+        /// The changed files are unusable, so the previous certificates stay in use. Reported once per change.
         ///
         /// @param message names the file and says what to do
         record Failed(String message) implements Reload {}
@@ -51,10 +51,10 @@ public final class TlsKeys {
         return TlsMaterial.of(files, content, Instant.now());
     }
 
-    /// Reads the files and takes what they hold if it is something else.
+    /// Reads the files, and installs their contents if they have changed.
     ///
-    /// Files are not replaced at one moment: what does not fit together counts as a failure only if it is there the
-    /// next time too.
+    /// The files are not replaced atomically, so invalid contents count as a failure only if the next reload finds them
+    /// unchanged.
     public synchronized Reload reload() {
         TlsContent content = TlsContent.read(files);
         if (content.equals(installed)) {
@@ -92,19 +92,19 @@ public final class TlsKeys {
         return current;
     }
 
-    /// What this side shows, always the newest.
+    /// Returns a key manager that always presents the most recently loaded certificate.
     public X509ExtendedKeyManager keyManager() {
         return own;
     }
 
-    /// Trusts what the authorities have signed, always the newest, and nothing else.
+    /// Returns a trust manager that trusts only the most recently loaded authorities, and applies an extra check.
     ///
-    /// @param objection says what more is wrong with a certificate that they have signed; empty: nothing
+    /// @param objection returns a reason to refuse an otherwise valid certificate, or empty to accept it
     public X509ExtendedTrustManager trustManager(Function<X509Certificate, Optional<String>> objection) {
         return new PeerTrust(() -> authorities, objection);
     }
 
-    /// Trusts what the authorities have signed, always the newest, and nothing else.
+    /// Returns a trust manager that trusts only the most recently loaded authorities.
     public X509ExtendedTrustManager trustManager() {
         return trustManager(certificate -> Optional.empty());
     }

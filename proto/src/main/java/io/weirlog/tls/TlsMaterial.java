@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What the files hold, checked: the key belongs to the certificate, and that is valid now.
+/// The validated contents of the TLS files: the key matches the certificate, which was valid when it was loaded.
 ///
-/// @param own absent where nothing is shown to the other side
+/// @param own empty if this side presents no certificate
 public record TlsMaterial(Optional<Own> own, List<X509Certificate> authorities) {
     /// @param chain the certificate first; never empty
     public record Own(List<X509Certificate> chain, PrivateKey key) {

@@ -2,7 +2,7 @@ package io.weirlog.tls;
 
 import java.util.List;
 
-/// The oldest version of TLS that is spoken.
+/// The minimum TLS version to accept.
 public enum TlsVersion {
     TLS_1_2("1.2"),
     TLS_1_3("1.3");
@@ -13,7 +13,7 @@ public enum TlsVersion {
         this.number = number;
     }
 
-    /// As it stands in a configuration.
+    /// Returns the spelling used in configuration.
     public String number() {
         return number;
     }
