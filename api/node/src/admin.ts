@@ -97,7 +97,7 @@ export class Topics {
     await this.#cluster.call('AdminService/AlterTopic', request);
   }
 
-  /** Adds partitions until the topic has so many. */
+  /** Increases the topic's partition count to `partitions`. */
   async grow(name: string, partitions: number): Promise<void> {
     const request = { name, partitions: whole('partitions', partitions), requestId: randomBytes(16) };
     await this.#cluster.call('AdminService/CreatePartitions', request);

@@ -28,14 +28,14 @@ export interface Written extends TopicPartition {
 export interface AppendOptions {
   /** The records are appended only if the first gets this offset. Otherwise the call throws `UNEXPECTED_OFFSET`. */
   expectedOffset?: number;
-  /** The writer's name, and how many records it has appended to the partition before. A repetition stores nothing. */
+  /** The writer's name, and how many records it has already appended to the partition. Duplicates are discarded. */
   sequence?: { writer: string; base: number };
 }
 
 export interface FetchOptions {
   /** How long to wait for a record. Default: 0. */
   waitMs?: number;
-  /** Default: 1 MiB. A larger first record comes whole. */
+  /** Default: 1 MiB. The first record is returned even if it is larger. */
   maxBytes?: number;
   committedOnly?: boolean;
 }

@@ -19,7 +19,7 @@ const OF_BROKER = new Set<Reason>(['UNREACHABLE', 'TLS_FAILED', 'TIMED_OUT', 'SH
 const OF_LAG = new Set<Reason>(['UNKNOWN_TOPIC', 'UNKNOWN_PARTITION']);
 
 export interface RetryOptions extends Partial<Limits> {
-  /** The broker that saves a hop. */
+  /** The address to try first, usually the leader's, which saves a forwarding hop. */
   prefer?: string;
   /** How long the broker may hold the request on purpose. */
   waitMs?: number;

@@ -30,7 +30,7 @@ export interface ConsumerOptions {
   sessionTimeoutMs?: number;
   /** How long the loop's body may take while a partition has to move. Default: 60 s. */
   rebalanceTimeoutMs?: number;
-  /** How much the broker sends ahead. Default: 8 MiB. */
+  /** How many bytes the broker may send ahead of the loop. Default: 8 MiB. */
   bufferBytes?: number;
 }
 
@@ -134,7 +134,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     await this.#subscription.commit();
   }
 
-  /** Continues elsewhere in a partition of the {@link assignment}. */
+  /** Sets the read position of a partition in the {@link assignment}. */
   async seek({ topic, partition }: TopicPartition, to: Position): Promise<void> {
     this.#checkOpen();
     toStart(to);

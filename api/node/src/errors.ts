@@ -14,9 +14,9 @@ type Details = Partial<Pick<WeirlogError, 'outcome' | 'metadata' | 'retryAfterMs
 export class WeirlogError extends Error {
   /** Says whether the records of a failed write may be stored. It has no meaning for other calls. */
   readonly outcome: Outcome;
-  /** Facts for programs, such as `log_start_offset`. The contract lists them for each reason. */
+  /** Machine-readable details, such as `log_start_offset`. The contract lists them for each reason. */
   readonly metadata: Readonly<Record<string, string>>;
-  /** The broker's advice, if it expects that a retry helps. */
+  /** The retry delay that the broker recommends, if a retry may help. */
   readonly retryAfterMs?: number;
 
   constructor(readonly reason: Reason, message: string, details: Details = {}) {

@@ -21,7 +21,7 @@ export interface ClientOptions {
   token?: string | (() => string | Promise<string>);
   user?: string;
   password?: string;
-  /** Receives failures that end nothing, such as a failed automatic commit. Default: prints to standard error. */
+  /** Receives non-fatal errors, such as a failed automatic commit. Default: prints to standard error. */
   onWarning?: (warning: WeirlogError) => void;
 }
 

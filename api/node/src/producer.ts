@@ -90,7 +90,7 @@ export class Producer {
     });
   }
 
-  /** Waits until at least half of the buffer is free, and a record that found it full fits. */
+  /** Waits until at least half of the buffer is free, and any record rejected for lack of space would fit. */
   async ready(): Promise<void> {
     const neededBytes = Math.max(this.#bufferBytes / 2, this.#refusedBytes);
     while (this.#usedBytes + neededBytes > this.#bufferBytes) await this.#released.wait();

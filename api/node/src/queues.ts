@@ -27,7 +27,7 @@ export interface Job extends ConsumedRecord {
 }
 
 export interface QueueOptions {
-  /** They must exist. Default: the topic with the queue's name. */
+  /** The existing topics from which the queue takes jobs. Default: the topic with the queue's name. */
   topics?: readonly string[];
   /** Default: `earliest`. */
   from?: 'earliest' | 'latest' | Date;
@@ -45,7 +45,7 @@ export interface QueueOptions {
   ifNotExists?: boolean;
 }
 
-/** Numbers of jobs. */
+/** The number of jobs in each state. */
 export type QueueFigures = Pick<contract.QueueFigures, 'ready' | 'leased' | 'waiting' | 'delayed' | 'done' | 'dead'>;
 
 export function toJob(queue: string, job: contract.Job): Job {

@@ -13,7 +13,7 @@ export class Reading {
   /** The program has processed everything before this offset. */
   processed?: number;
   committed?: number;
-  /** Batches count only if they answer this seek. */
+  /** Only batches with this seek id are accepted. */
   seekId = 0;
   /** The partition's end was reached since the last seek. */
   reachedEnd = false;

@@ -142,7 +142,7 @@ export class Subscription {
       ...(group ? this.#membership() : { partitions: { partitions: [...this.readings.values()].map(toRequest) } }),
       clientId: this.cluster.clientId,
       isolation: isolation(committedOnly),
-      // Only the bytes limit the buffer, because each record has several.
+      // The record credit never runs out first, because each record has several bytes.
       credit: { records: bufferBytes, bytes: bufferBytes },
       maxBatchBytes: Math.min(1 << 20, bufferBytes >> 1),
     } as const;

@@ -1,4 +1,4 @@
-"""What the blocking and the asyncio interface share."""
+"""Base classes and options shared by the blocking and asyncio interfaces."""
 
 import signal
 from collections.abc import Callable, Sequence
@@ -76,7 +76,7 @@ class BaseClient:
         return self._session.stopping
 
     def stop(self) -> None:
-        """Ends all loops over consumers, and all workers after their running jobs. Safe in a signal handler."""
+        """Ends all consumer loops, and stops workers once their running jobs finish. Safe in a signal handler."""
         self._session.stop()
 
     def stop_on_signals(self) -> None:

@@ -64,7 +64,10 @@ class Producer:
 
 
 class Consumer(BaseConsumer):
-    """Iterates over records. Asking for more confirms the earlier ones. One thread reads; any thread may close."""
+    """Iterates over records. Requesting more marks the earlier ones as processed.
+
+    Only one thread may read, but any thread may close the consumer.
+    """
 
     def __iter__(self) -> Self:
         self._core.check_usable()
@@ -76,7 +79,7 @@ class Consumer(BaseConsumer):
         raise StopIteration
 
     def poll(self, timeout: float | None = None, *, max_records: int = 500) -> list[Record]:
-        """Waits for the next records. Returns none after `timeout` seconds, or when the client stops."""
+        """Waits for the next records. Returns an empty list after `timeout` seconds, or when the client stops."""
         check_positive(max_records=max_records)
         self._core.check_usable()
         return self._wait(max_records, timeout)
@@ -86,11 +89,11 @@ class Consumer(BaseConsumer):
         self._runtime.run(self._core.commit())
 
     def seek(self, topic: str, partition: int, position: Position) -> None:
-        """Continues one of the consumer's partitions at another position."""
+        """Sets the position from which an assigned partition is read."""
         self._runtime.run(self._core.seek(topic, partition, position))
 
     def close(self) -> None:
-        """Commits the confirmed records, unless `auto_commit` is off, and leaves the group."""
+        """Commits the processed records, unless `auto_commit` is off, and leaves the group."""
         _close(self._core.session, self._core.close())
 
     def __enter__(self) -> Self:

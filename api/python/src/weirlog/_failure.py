@@ -8,7 +8,7 @@ import grpc
 from . import _errors as errors
 from ._proto import common_pb2, status_pb2
 
-# After these another broker should be asked. The first three are gRPC's codes of a broken call.
+# These errors cause a failover to another broker. The first three are gRPC status codes.
 _OF_BROKER = {"UNAVAILABLE", "CANCELLED", "DEADLINE_EXCEEDED", "TLS_FAILED", "SHUTTING_DOWN", "METADATA_UNAVAILABLE"}
 _TRANSIENT = _OF_BROKER | {
     "COORDINATOR_LOADING",
@@ -35,7 +35,7 @@ _REASONS_BY_TYPE = {
     errors.TlsError: {"TLS_FAILED"},
 }
 _TYPES = {reason: kind for kind, reasons in _REASONS_BY_TYPE.items() for reason in reasons}
-# A broker gives these before it writes. Any other failure that names no outcome counts as uncertain.
+# A broker returns these errors before it writes. Any other failure without an outcome counts as uncertain.
 _REFUSALS = {*_TYPES, "STALE_RECEIPT", "GROUP_NOT_EMPTY", "POLICY_VIOLATION", "QUOTA_FULL", "UNSUPPORTED"}
 
 # gRPC reports these cases only as text. If a release rewords one, the failure counts as uncertain, which is safe.

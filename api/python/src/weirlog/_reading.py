@@ -23,7 +23,7 @@ _RECOVERED_SECONDS = 60
 
 
 class Assignment(NamedTuple):
-    """A partition of a consumer. It has a higher `generation` if a member lost it and got it again."""
+    """An assigned partition. Its `generation` increases if the member loses it and is assigned it again."""
 
     topic: str
     partition: int

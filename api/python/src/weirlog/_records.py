@@ -52,9 +52,10 @@ class Record(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Written:
-    """Where `count` consecutive records are stored.
+    """The location of `count` consecutive stored records.
 
-    `repeated` means that an earlier attempt stored them. `offset` is None only if the broker has forgotten where.
+    `repeated` means that an earlier attempt stored them. `offset` is None only if the broker no longer remembers that
+    attempt's offset.
     """
 
     topic: str

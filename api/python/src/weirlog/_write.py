@@ -18,9 +18,9 @@ async def write(
     done: Sequence[Job] = (),
     request_id: uuid.UUID | None = None,
 ) -> list[Written]:
-    """Writes records by topic, commits what a group's consumer has read, and finishes jobs: all or nothing.
+    """Atomically writes records by topic, commits a group consumer's offsets, and marks jobs as done.
 
-    If it fails, the consumer goes back to its group's offsets. A repeated `request_id` is written only once.
+    On failure, the consumer rewinds to its committed offsets. A repeated `request_id` is written only once.
     """
     consumer = commit._core if commit else None
     if consumer and (consumer.subscription.auto_commit or consumer.session.cluster is not cluster):

@@ -85,7 +85,10 @@ class Producer:
 
 
 class Consumer(BaseConsumer):
-    """Iterates over records. Asking for more confirms the earlier ones. One task reads; any task may close."""
+    """Iterates over records. Requesting more marks the earlier ones as processed.
+
+    Only one task may read, but any task may close the consumer.
+    """
 
     _opened = False
     _taken = 0
@@ -100,7 +103,7 @@ class Consumer(BaseConsumer):
         raise StopAsyncIteration
 
     async def poll(self, timeout: float | None = None, *, max_records: int = 500) -> list[Record]:
-        """Waits for the next records. Returns none after `timeout` seconds, or when the client stops."""
+        """Waits for the next records. Returns an empty list after `timeout` seconds, or when the client stops."""
         check_positive(max_records=max_records)
         self._core.check_usable()
         return await self._wait(max_records, timeout)
@@ -110,12 +113,12 @@ class Consumer(BaseConsumer):
         await self._runtime.run_async(self._core.commit())
 
     async def seek(self, topic: str, partition: int, position: Position) -> None:
-        """Continues one of the consumer's partitions at another position."""
+        """Sets the position from which an assigned partition is read."""
         await self._open()
         await self._runtime.run_async(self._core.seek(topic, partition, position))
 
     async def close(self) -> None:
-        """Commits the confirmed records, unless `auto_commit` is off, and leaves the group."""
+        """Commits the processed records, unless `auto_commit` is off, and leaves the group."""
         await _close(self._core.session, self._core.close())
 
     async def __aenter__(self) -> Self:

@@ -14,7 +14,7 @@ final class PasswordHashes {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SALT_BYTES = 32;
 
-    /// Four times the minimum of RFC 7677. Each login, and each guess, costs tens of milliseconds.
+    /// Four times the minimum of RFC 7677. Each login, and each guess, costs on the order of ten milliseconds.
     private static final int ITERATIONS = 16_384;
 
     private PasswordHashes() {}
