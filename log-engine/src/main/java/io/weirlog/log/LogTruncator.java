@@ -10,11 +10,11 @@ import java.util.List;
 ///
 /// | Step | A crash after it leaves |
 /// |---|---|
-/// | the clean-shutdown marker goes | the log as it was, to be scanned |
-/// | the synced offset is lowered to the new end | the same; what is beyond may now be missing |
-/// | the epochs beyond the new end go | batches of such an epoch are a torn end |
-/// | the segment with the new end is cut and synced | what was wanted: later segments do not continue it, and go |
-/// | later segments go | the same |
+/// | the clean-shutdown marker is deleted | the unchanged log, which recovery scans |
+/// | the synced offset is lowered to the new end | the same, but later batches may now be missing |
+/// | the epochs beyond the new end are removed | their batches, which recovery treats as a torn tail |
+/// | the segment with the new end is cut and synced | the truncated log; recovery deletes the later segments |
+/// | later segments are deleted | the truncated log |
 ///
 /// Truncation does not disturb readers, because a file in use is never shortened. Removed files stay open for them, and
 /// the remaining part of a truncated segment is copied to a new file.

@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Compares what a head names with what the store has. It blocks, changes nothing, and needs no cluster. A failure of
-/// the store is thrown, and never counts as a loss.
+/// Checks that the store has the objects that a head refers to. It blocks, changes nothing, and needs no cluster. A
+/// failure of the store is thrown, and never counts as a loss.
 ///
 /// A run holds the manifest, one page, and eight bytes for each object in the partition's folder.
 public final class ArchiveCheck {
-    /// So many objects that the listing lacks are also requested, which tells missing ones from damaged ones.
+    /// Up to this many objects that the listing lacks are also requested, to distinguish missing from damaged ones.
     private static final int PROBES_MAX = 100;
 
     /// With a request for each block, the store's latency would make deletions slower than uploads.
@@ -105,12 +105,12 @@ public final class ArchiveCheck {
         }
     }
 
-    /// Checks what a reader of these offsets needs.
+    /// Checks the manifest, pages and objects that cover these offsets.
     public void run(ArchiveHead head, OffsetRange offsets) throws IOException {
         run(head, List.of(offsets));
     }
 
-    /// Checks what the readers of several ranges need, and each object only once.
+    /// Checks the manifest, pages and objects that cover several ranges, each only once.
     public void run(ArchiveHead head, List<OffsetRange> ranges) throws IOException {
         if (head.contents().isEmpty() || ranges.isEmpty()) {
             return;

@@ -21,7 +21,7 @@ final class FolderListing {
 
     private record Sum(long digest, int objects) {}
 
-    /// @param pages those of the manifest that is compared
+    /// @param pages the pages of the manifest to compare with the listing
     FolderListing(ObjectStore store, String folder, List<Manifest.Page> pages) throws IOException {
         pages.stream()
                 .filter(page -> page.key().startsWith(folder))

@@ -28,7 +28,7 @@ public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> e
     public static final int PAGE_ENTRIES = 256;
 
     public record Entry(ArchivedObject object, long uploadedMillis) {
-        /// Returns the time from which retention counts. The upload replaces a record time that is missing or ahead.
+        /// Returns the time from which retention counts. The upload time replaces a missing or future timestamp.
         public long timeMillis(long nowMillis) {
             long latest = object.latestTimestampMillis();
             return latest >= 0 && latest <= nowMillis ? latest : uploadedMillis;

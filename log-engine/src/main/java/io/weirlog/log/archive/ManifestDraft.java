@@ -48,7 +48,8 @@ public final class ManifestDraft {
 
     /// Reads a head's manifest and pages, and rebuilds those that are missing or damaged.
     ///
-    /// @param compacted whether the topic is. Its folder may hold several backups, which must not be mixed
+    /// @param compacted whether the topic is compacted. Its folder may then hold several backups, which must not be
+    ///     mixed
     public static ManifestDraft open(ObjectStore store, ArchiveHead head, boolean compacted, long nowMillis)
             throws IOException {
         return open(store, head, compacted, nowMillis, Provenance.UNKNOWN);
@@ -269,8 +270,8 @@ public final class ManifestDraft {
                 rebuild.stored().filter(_ -> isFrontPostponed));
     }
 
-    /// The store may have hidden an object during the rebuild. Without its epochs, readers would be told of a
-    /// truncation.
+    /// Retries the objects that the store may have hidden during the rebuild. Without their epochs, readers would see a
+    /// false truncation.
     private void completeEpochs() throws IOException {
         for (var object : withoutEpochs) {
             if (!new EpochSearch(store, List.of(object), this::addEpoch).run().isEmpty()) {

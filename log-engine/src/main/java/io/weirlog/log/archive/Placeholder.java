@@ -5,9 +5,9 @@ import io.weirlog.common.Offset;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A page that stands for a hole and is never stored. It counts as lost: readers fail there, sweeps spare the
-/// partition, and each repair searches again. Its key has the folder and the version of the lost list, which bound
-/// that search, and tells for which of its offsets the manifest has the right leader epochs.
+/// A page that stands for a hole and is never stored. It counts as lost: readers fail there, sweeps skip the partition,
+/// and each repair searches again. Its key has the folder and version of the lost manifest or page, which bound that
+/// search. The key also encodes for which of its offsets the manifest has the right leader epochs.
 enum Placeholder {
     NO_EPOCH(0x8000_0000_0000_0000L),
     LAST_EPOCH(0x8000_0000_0000_0001L),

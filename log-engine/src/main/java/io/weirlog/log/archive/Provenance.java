@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The knowledge from outside the store that tells a partition's objects from those of other histories.
+/// Facts from outside the store that distinguish a partition's objects from those of other histories.
 ///
 /// @param archiveIds of the topics from which this one was restored
 /// @param epochs returns the leader epoch of a committed offset, if a replica knows it

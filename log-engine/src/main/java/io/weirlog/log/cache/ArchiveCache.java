@@ -38,7 +38,7 @@ public final class ArchiveCache implements AutoCloseable {
     /// Returns a partition's archive. An offset keeps its record throughout a leader epoch, so the indexes that were
     /// loaded for one head stay valid for the later heads of that epoch.
     ///
-    /// @param head one with records
+    /// @param head must have records
     public ArchivedLog of(TopicPartition id, LeaderEpoch epoch, ArchiveHead head) {
         return new ArchivedLog(id + "@" + epoch, head, indexes, blocks, downloads, offset -> losses.accept(id, offset));
     }

@@ -7,7 +7,7 @@ package io.weirlog.log.cache;
 /// @param readAheadBlocks downloaded ahead of each reader while the cache has spare room
 /// @param holdMillis how long a new block is kept for the reader that needed it, even if others wait for room
 /// @param retryMillis how long readers get a download's failure before it is tried again
-/// @param deadlineMillis how long readers wait for a download; it begins again while the queue before that advances
+/// @param deadlineMillis how long readers wait for a download; it is renewed while the queue ahead of it advances
 public record CacheConfig(
         long bytesMax,
         long memoryBytesMax,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Work at the store that all its readers share. It continues when they stop waiting. Thread-safe.
+/// A download from the store, shared by all readers that need it. It continues when they stop waiting. Thread-safe.
 public final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
 
@@ -23,7 +23,7 @@ public final class Download {
         this.owner = owner;
     }
 
-    /// Completes with true as [#watch] would wake, or with false on a timer's thread once the time is over.
+    /// Completes with true when the download ends (see [#watch]), or with false on a timer thread after `millis`.
     public CompletableFuture<Boolean> endsWithin(long millis) {
         var ended = new CompletableFuture<Boolean>();
         var cancelTimer = owner.after(millis, () -> ended.complete(false));

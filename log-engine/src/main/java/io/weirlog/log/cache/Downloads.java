@@ -86,7 +86,7 @@ final class Downloads {
         }
     }
 
-    /// The duty to finish one download.
+    /// A handle for one download, which its holder must run or finish.
     final class Ticket {
         private final Object key;
         private final Download download;

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The parts of the cache that are in memory. The methods that throw block on the store. Thread-safe.
+/// The in-memory parts of the cache. Methods that declare `IOException` block on the store. Thread-safe.
 ///
 /// Readers need only footers, epochs and the results of searches, which are small. Manifests are large and merely save
 /// requests, so each kind has its own share of the memory.
@@ -23,7 +23,7 @@ final class IndexCache {
     private final ObjectStore store;
     private final int readAheadBlocks;
     private final MemoryCache<Manifest> manifests;
-    /// These three are numbered by the end of the offsets that they cover.
+    /// These three caches are keyed by the end offset of each value's range.
     private final MemoryCache<OpenObject> objects;
     private final MemoryCache<Manifest> epochs;
     private final MemoryCache<Searched> searches;

@@ -17,7 +17,7 @@ public final class NotCachedException extends IOException {
         return download;
     }
 
-    /// A miss is no fault, and one fetch may have thousands.
+    /// Skips the stack trace: a miss is normal, and one fetch may have thousands.
     @Override
     public synchronized Throwable fillInStackTrace() {
         return this;

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Compares a segment's two indexes with its batches while these pass by, so that neither needs more than one look.
-/// Zeros at the end are room of a segment that was being written.
+/// Compares a segment's offset and time indexes with its batches, in one pass. Trailing zeros are ignored: they are the
+/// unused space of an active segment's index.
 final class IndexCheck {
     private static final int OFFSET_ENTRY_BYTES = 8;
     private static final int TIME_ENTRY_BYTES = 12;
@@ -89,7 +89,7 @@ final class IndexCheck {
         while (nextTime < times.size() && times.get(nextTime).lastOffset() < batch.lastOffset()) {
             checkTime();
         }
-        // What compaction has emptied is not indexed by time.
+        // Batches that compaction has emptied are not in the time index.
         if (batch.recordCount() > 0) {
             latestMillis = Math.max(latestMillis, batch.maxTimestamp());
         }
@@ -114,7 +114,7 @@ final class IndexCheck {
         ofOffsets.add(new Finding(offsetFile, (long) nextOffset * OFFSET_ENTRY_BYTES, entry + " is not so in the log"));
     }
 
-    /// What is wrong with the indexes, once all batches have passed.
+    /// Returns the problems of the indexes. Call it after the last batch.
     List<Finding> finish() {
         while (nextTime < times.size()) {
             checkTime();

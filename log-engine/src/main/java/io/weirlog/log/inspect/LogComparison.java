@@ -9,8 +9,8 @@ import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Whether two logs have the same batches, byte by byte, as replicas of a partition have (R1): from where both have
-/// begun to where the shorter one ends. Where their segments begin does not matter.
+/// A byte-by-byte comparison of two logs' batches, which must be equal for replicas of a partition (R1). It covers the
+/// offsets that both logs have. Segment boundaries do not matter.
 ///
 /// @param fromOffset the first offset that both have
 /// @param toOffset one past the last offset that was compared and is the same
@@ -105,7 +105,7 @@ public record LogComparison(long fromOffset, long toOffset, long batches, long b
             return open;
         }
 
-        /// What follows a place where no batch can be recognised is left out, as a reader would.
+        /// Moves to the next batch. Like a reader, it stops at the first bytes that are not a batch.
         void advance() throws IOException {
             while (walk == null || !walk.next()) {
                 var damaged = walk != null && walk.restProblem().isPresent();

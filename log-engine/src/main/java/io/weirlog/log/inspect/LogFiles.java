@@ -40,7 +40,7 @@ public record LogFiles(Path directory, List<Long> segments) {
         segments = List.copyOf(segments);
     }
 
-    /// The logs in a directory: itself if it is one, else those of its subdirectories that are.
+    /// Returns the directory's own log if it is one, otherwise the logs in its direct subdirectories.
     ///
     /// @throws NotDirectoryException if it is no directory
     public static List<LogFiles> find(Path directory) throws IOException {
@@ -61,7 +61,7 @@ public record LogFiles(Path directory, List<Long> segments) {
         return logs;
     }
 
-    /// Whether this replica has compacted its log. One that has only fetched a compacted log does not say so.
+    /// Whether this replica has compacted its log. False if it has only fetched a compacted log.
     public boolean wasCompacted() {
         return Files.exists(directory.resolve(COMPACTED));
     }
@@ -138,7 +138,7 @@ public record LogFiles(Path directory, List<Long> segments) {
         return entries;
     }
 
-    /// The offsets that there are snapshots of the producers for, ascending.
+    /// Returns the offsets of the producer snapshots, ascending.
     public List<Long> snapshots() throws IOException {
         return offsetsOf(SNAPSHOT);
     }
@@ -185,7 +185,7 @@ public record LogFiles(Path directory, List<Long> segments) {
         return UTF_8.decode(readSmall(file(name))).toString().lines().toList();
     }
 
-    /// The whole of a file that is bounded by its nature.
+    /// Reads a whole index, snapshot or checkpoint file into memory.
     ///
     /// @throws IOException if it is larger than any such file can be
     static ByteBuffer readSmall(Path file) throws IOException {
@@ -195,7 +195,7 @@ public record LogFiles(Path directory, List<Long> segments) {
             }
             var bytes = ByteBuffer.allocate((int) channel.size());
             while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
-                // Until it is full or the file has become shorter.
+                // Reads until the buffer is full, or to the end of a file that has shrunk.
             }
             return bytes.flip();
         }

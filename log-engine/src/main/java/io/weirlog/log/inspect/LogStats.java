@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Sizes and counts of one log, of the batches that can be read.
+/// The sizes and counts of one log. Only readable batches are counted.
 ///
 /// @param startOffset of the first segment
 /// @param endOffset one past the last record
 /// @param logBytes of all segments, indexes not counted
-/// @param unpackedBytes what the batches would have without compression
+/// @param unpackedBytes the size of the batches without compression
 /// @param producers as of the newest snapshot that can be read
 /// @param firstTimestampMillis the earliest time of a record; empty if none has one
 public record LogStats(
@@ -30,9 +30,9 @@ public record LogStats(
         Optional<Producers> producers,
         OptionalLong firstTimestampMillis,
         OptionalLong lastTimestampMillis) {
-    /// What a snapshot knows of producers.
+    /// The producer counts in a snapshot.
     ///
-    /// @param offset before which it was taken
+    /// @param offset the log offset at which the snapshot was taken
     public record Producers(long offset, int known, int openTransactions) {}
 
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
@@ -113,7 +113,7 @@ public record LogStats(
                     }
                 }
             } catch (MalformedBatchException e) {
-                // Counted as it lies there; verifying tells what is wrong with it.
+                // A malformed batch counts with its stored size; verification reports the problem.
                 unpackedBytes += batch.sizeBytes() - BatchFormat.HEADER_BYTES;
             }
         }

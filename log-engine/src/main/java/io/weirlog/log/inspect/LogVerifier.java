@@ -10,11 +10,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/// Checks one log: every batch by its CRC, its records and what came before it; indexes against the batches; all
-/// other files by themselves and against the log's end. A segment is checked up to the first place where no batch can
-/// be recognised.
+/// Verifies one log. It checks each batch's CRC, records and continuity, and compares the indexes with the batches. It
+/// checks the other files for their format and against the log end. The check of a segment stops at the first bytes
+/// that are not a batch.
 public final class LogVerifier {
-    /// As generous as the broker's own bound.
+    /// Matches the broker's own limit.
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
     private final LogFiles files;
@@ -32,10 +32,10 @@ public final class LogVerifier {
         this.progress = progress;
     }
 
-    /// All that is wrong with a log, in the order of its files; empty if it is right.
+    /// Returns all problems of a log, in the order of its files.
     ///
     /// @param gapsAllowed whether offsets may be missing, as they are after compaction
-    /// @param progress is told how many bytes of segments have been checked so far
+    /// @param progress receives the number of segment bytes checked so far
     public static List<Finding> verify(LogFiles files, boolean gapsAllowed, LongConsumer progress) throws IOException {
         var verifier = new LogVerifier(files, gapsAllowed, progress);
         verifier.verifyAll();
@@ -140,8 +140,8 @@ public final class LogVerifier {
         findings.add(new Finding(files.file(name), 0, problem));
     }
 
-    /// Partitions of one topic whose ids differ: of those that hold the less common id each is named. Partitions are
-    /// told by their directories' names.
+    /// Reports each partition whose topic id differs from the most common one in its topic. Partitions are grouped into
+    /// topics by their directory names.
     public static List<Finding> verifyTopicIds(List<LogFiles> logs) throws IOException {
         return TopicIdCheck.verify(logs);
     }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// What a snapshot says of one producer.
+/// One producer's state in a snapshot.
 ///
 /// @param lastBatch empty if the producer's epoch has only a marker yet
 /// @param timestampMillis of its last batch or marker
@@ -21,7 +21,7 @@ public record ProducerEntry(
     /// The end of a producer's newest batch.
     public record LastBatch(int lastSequence, long lastOffset) {}
 
-    /// The entry at the buffer's position, which moves behind it. In the file what is absent is -1.
+    /// Reads the entry at the buffer's position and advances past it. The file stores absent values as -1.
     static ProducerEntry next(ByteBuffer snapshot) {
         var producerId = snapshot.getLong();
         var epoch = snapshot.getShort();

@@ -41,7 +41,7 @@ public final class SegmentWalk implements AutoCloseable {
         }
     }
 
-    /// Moves to the next batch whose length fits into the file; false at the end of these, see [#restProblem].
+    /// Moves to the next batch. Returns false at the end of the file or at invalid bytes; see [#restProblem].
     public boolean next() {
         at = next;
         if (bytes.limit() - at < BatchFormat.HEADER_BYTES) {

@@ -37,7 +37,7 @@ final class SmallFileCheck {
         }
     }
 
-    /// Which epoch begins at which offset, as far as the file can be read.
+    /// Returns the epochs by start offset; empty if the file is missing or malformed.
     NavigableMap<Long, Integer> epochs() throws IOException {
         var starts = new TreeMap<Long, Integer>();
         if (!Files.exists(files.file(LogFiles.EPOCHS))) {
@@ -67,7 +67,7 @@ final class SmallFileCheck {
         return starts;
     }
 
-    /// Where the log begins; empty if no file says so, and then it begins with its first segment.
+    /// Returns the stored log start offset. If it is empty, the log starts with its first segment.
     OptionalLong logStart() throws IOException {
         return offsetIn(LogFiles.LOG_START, "an offset", 2);
     }
@@ -82,7 +82,7 @@ final class SmallFileCheck {
         }
     }
 
-    /// The first number of a file that has one on each line, and the version before them.
+    /// Returns the first number after the version line, in a file with one number per line.
     private OptionalLong offsetIn(String name, String content, int lineCount) throws IOException {
         if (!Files.exists(files.file(name))) {
             return OptionalLong.empty();

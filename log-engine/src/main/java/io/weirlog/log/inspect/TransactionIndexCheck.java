@@ -61,7 +61,7 @@ final class TransactionIndexCheck {
         at += ENTRY_BYTES;
     }
 
-    /// What is wrong with the index, once all batches have passed.
+    /// Returns the problems of the index. Call it after the last batch.
     List<Finding> finish() {
         while (at < entries.limit()) {
             find("has no marker in the log");

@@ -49,7 +49,7 @@ public sealed interface StoreLocation {
     ///
     /// @param endpoint absent: Amazon's endpoint for the region
     /// @param pathStyle whether the bucket's name goes into the path instead of the host name
-    /// @param authority signs the service's certificate; absent: one that Java trusts does
+    /// @param authority the CA that signs the service's certificate; absent: Java's trusted CAs
     /// @param timeout the deadline of each attempt, with its transfer
     /// @param proxy an HTTP proxy; absent: the one that Java's system properties name, if any
     record Service(
