@@ -35,7 +35,7 @@ record VoterIdentity(UUID clusterId, BrokerId nodeId, boolean formatted, Members
     private static final Pattern TEXT = Pattern.compile("""
             (weirlog-metadata-voter 1
             cluster\\.id=(.{36})
-            node\\.id=([0-9]{1,9})
+            node\\.id=([0-9]{1,10})
             formatted=(true|false)
             membership=(formed|joined|removed)
             )crc32c=([0-9a-f]{8})
