@@ -8,6 +8,7 @@ import io.weirlog.log.ReadResult;
 import io.weirlog.log.RepairRequest;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FreshBatches;
 import io.weirlog.replication.partition.BadInput;
@@ -90,6 +91,6 @@ final class LocalLeaders implements FollowerStream.Leaders {
         return new FollowerStream.Read(
                 slice,
                 new LeaderMessage.Progress(
-                        leading.highWatermark(), leading.log().logStartOffset()));
+                        leading.highWatermark(), LogOutline.of(leading.log()).announcedStart()));
     }
 }
