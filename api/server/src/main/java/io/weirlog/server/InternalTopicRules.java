@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The replicas and configs that internal topics should have, and the commands that give them these.
+/// Defines the replicas and configs that internal topics should have, and builds the commands that apply them.
 ///
 /// A topic is created with the brokers that are in service at that moment. It gets its other replicas by ordinary
 /// reassignments, which controllers of every version decide alike.
 public final class InternalTopicRules {
-    /// A coordinator replays its whole log, so segments are small and tombstones go soon. A replica that would
-    /// miss one copies the log again, and a coordinator loads it again.
+    /// A coordinator replays its whole log, so segments are small and tombstones expire early. A replica that would
+    /// miss a tombstone copies the log again, and a coordinator reloads it.
     public static final Compaction OF_OFFSETS = new Compaction(32 << 20, 600_000);
     /// Each Write leaves a tombstone.
     public static final Compaction OF_TRANSACTIONS = new Compaction(4 << 20, 60_000);

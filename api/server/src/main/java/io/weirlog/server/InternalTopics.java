@@ -5,29 +5,29 @@ import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.core.Feature;
 import java.util.Optional;
 
-/// Topics that the cluster keeps for itself: clients read them, if they like, and nothing else.
+/// The topics that hold the cluster's own state. Clients may only read them.
 public final class InternalTopics {
-    /// The groups.
+    /// The state and committed offsets of consumer groups.
     public static final String OFFSETS = ReservedTopics.OFFSETS;
 
-    /// What transactional producers are at. The first release knew no such topic: below the feature level that brought
-    /// transactions, one of that name is a client's, and must go before the level rises ([#taken]).
+    /// The state of transactional producers. Below the feature level of transactions, a topic with this name belongs to
+    /// a client and must be deleted before the level is raised ([#taken]).
     public static final String TRANSACTIONS = ReservedTopics.TRANSACTIONS;
 
-    /// The state of queues. As with [#TRANSACTIONS], the name is a client's below the level of its feature.
+    /// The state of queues. As with [#TRANSACTIONS], the topic is internal only from the feature level of queues on.
     public static final String QUEUES = ReservedTopics.QUEUES;
 
-    /// Records that wait for their time. It comes with [#QUEUES].
+    /// Delayed records that are not due yet. The topic has the same feature level as [#QUEUES].
     public static final String DELAYED = ReservedTopics.DELAYED;
 
     private InternalTopics() {}
 
-    /// Whether the name is, or will be, the cluster's own.
+    /// Whether the name is that of an internal topic, at any feature level.
     public static boolean isReserved(String topic) {
         return ReservedTopics.contains(topic);
     }
 
-    /// @param featureLevel at which the cluster works
+    /// @param featureLevel the cluster's feature level
     public static boolean isInternal(String topic, int featureLevel) {
         return switch (topic) {
             case OFFSETS -> true;
@@ -37,7 +37,7 @@ public final class InternalTopics {
         };
     }
 
-    /// A client's topic whose name would be the cluster's own at that level.
+    /// Returns a client's topic, if any, whose name would become internal at `nextLevel`.
     public static Optional<String> taken(MetadataImage image, int nextLevel) {
         return ReservedTopics.ALL.stream()
                 .filter(name -> image.topic(name).isPresent())

@@ -18,7 +18,7 @@ public final class LogRateLimiter {
         this.periodNanos = period.toNanos();
     }
 
-    /// @return how many lines were left out before this one; empty if this one has to be, too
+    /// @return the number of lines suppressed since the last logged one; empty if this line must be suppressed too
     public synchronized OptionalLong take(long nowNanos) {
         if (!begun || nowNanos - sinceNanos >= periodNanos) {
             begun = true;

@@ -22,7 +22,7 @@ public final class MeterSet implements AutoCloseable {
         this.registry = registry;
     }
 
-    /// @param tags keys and values in turns, here and below
+    /// @param tags alternating keys and values, as in the other methods
     public void gauge(String name, String description, Supplier<Number> value, String... tags) {
         meters.add(
                 Gauge.builder(name, value).description(description).tags(tags).register(registry));

@@ -25,7 +25,7 @@ public final class ProtoTimes {
                 .build();
     }
 
-    /// Counts a duration beyond 31 years as that long, so that the result cannot overflow.
+    /// Returns the duration in milliseconds, clamped to about 31 years so that it cannot overflow.
     public static long millis(Duration duration) {
         return Math.clamp(duration.getSeconds(), -SECONDS_MAX, SECONDS_MAX) * 1000 + duration.getNanos() / 1_000_000;
     }

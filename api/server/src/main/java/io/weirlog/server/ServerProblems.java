@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// What the broker says when something is wrong: one place for reasons, codes and advice.
+/// Builds the errors that the broker returns, so that reasons, status codes and advice are defined in one place.
 public final class ServerProblems {
     private static final long RETRY_MILLIS = 100;
     private static final long EPOCH_RETRY_MILLIS = 20;
@@ -132,7 +132,7 @@ public final class ServerProblems {
                         + " weirlog migrate --finish opens it");
     }
 
-    /// The refusal of batches with offsets of their own.
+    /// Returns the error for an imported batch, which carries its own offsets, if the topic is not importing.
     public static Problem notImporting(String topic) {
         return notNow(topic, "topic '" + topic + "' takes no imported batches: it has importing=false");
     }
@@ -161,7 +161,8 @@ public final class ServerProblems {
                 "partition " + partition + " of topic '" + topic + "' has no leader that is ready: try again"));
     }
 
-    /// This broker is elected, and is usually ready after one sync. A longer delay would be most of the pause.
+    /// Returns the error for a newly elected leader that is not ready yet. It usually needs only one sync, so the usual
+    /// retry delay would make up most of the client's wait.
     public static Problem beginningEpoch(String topic, int partition) {
         return Problems.retryAfterMillis(opening(topic, partition), EPOCH_RETRY_MILLIS);
     }
@@ -175,7 +176,7 @@ public final class ServerProblems {
                         + "): try again"));
     }
 
-    /// An unclean election would lose more than it has to.
+    /// Returns the error for an unclean election that would lose more records than necessary.
     public static Problem avoidableLoss(String message) {
         return Problems.problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_WOULD_LOSE_RECORDS, message);
     }
@@ -190,7 +191,7 @@ public final class ServerProblems {
                         + " or stop them"));
     }
 
-    /// @param message without names of files or what the system said of them: that is in the broker's log
+    /// @param message must not contain file names or operating system errors, which belong in the broker's log
     public static Problem storageFailed(String message) {
         return Problems.problem(
                 Status.Code.UNAVAILABLE,
@@ -277,9 +278,9 @@ public final class ServerProblems {
                 Map.of("limit", limit)));
     }
 
-    /// The request was begun and not ended in time, or its answer was not read.
+    /// Returns the error for a client that did not finish sending its request, or reading the response, in time.
     ///
-    /// @param answerTimes how much longer that may take
+    /// @param answerTimes the time allowed for reading the response, as a multiple of `secondsMax`
     public static Problem tooSlow(long secondsMax, int answerTimes) {
         return retryable(Problems.problem(
                 Status.Code.DEADLINE_EXCEEDED,
@@ -288,9 +289,9 @@ public final class ServerProblems {
                         + answerTimes * secondsMax + " s: try again, with less at once if the connection is slow"));
     }
 
-    /// Nothing was done of what the client asked for.
+    /// Returns the error for a request that was not executed because the client exceeded its quota.
     ///
-    /// @param wait until it is within its quota again
+    /// @param wait the time until the client is within its quota again
     public static Problem quotaExceeded(QuotaKey quota, Duration wait) {
         var name = quota.name().toLowerCase(Locale.ROOT);
         return Problems.retryAfterMillis(
@@ -303,7 +304,7 @@ public final class ServerProblems {
                 Math.max(1, wait.toMillis()));
     }
 
-    /// @param reserveBytes what has to stay free
+    /// @param reserveBytes the disk space that must stay free
     public static Problem diskFull(String topic, int partition, long reserveBytes) {
         return Problems.retryAfterMillis(
                 Problems.problem(
@@ -344,7 +345,7 @@ public final class ServerProblems {
                 Map.of("topic", topic));
     }
 
-    /// The topic keeps the cluster from going on to that feature level.
+    /// Returns the error for a topic whose name blocks the upgrade to `featureLevel`.
     public static Problem nameTaken(String topic, int featureLevel) {
         return Problems.problem(
                 Status.Code.FAILED_PRECONDITION,
@@ -366,7 +367,7 @@ public final class ServerProblems {
         return Problems.retryAfterMillis(problem, RETRY_MILLIS);
     }
 
-    /// At most so much of a client's text as belongs into an error.
+    /// Truncates text from a client for use in an error message.
     public static String shortened(String text) {
         return text.length() <= 260 ? text : text.substring(0, 260) + "…";
     }

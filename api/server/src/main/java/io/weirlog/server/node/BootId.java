@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Names the run of the kernel that this process lives in. Where two lives of a broker have the same, the machine
-/// went on between them, and kept in its page cache what the first had written, unless a sync has failed.
+/// Reads the kernel's boot id. If two incarnations of a broker see the same id, the machine did not reboot between
+/// them. The page cache has then kept the first one's writes, unless a sync failed.
 final class BootId {
     private static final Path LINUX = Path.of("/proc/sys/kernel/random/boot_id");
 
     private BootId() {}
 
-    /// Empty on systems that do not tell: the machine may then have been another one.
+    /// Returns empty if the system has no boot id. A reboot cannot be ruled out in that case.
     static Optional<UUID> read() {
         return read(LINUX);
     }

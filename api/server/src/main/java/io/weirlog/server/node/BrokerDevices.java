@@ -51,6 +51,6 @@ public interface BrokerDevices {
     /// @param owner closes the channel
     Channel connect(List<ServerServiceDefinition> services, Executor executor, ResourceStack owner) throws IOException;
 
-    /// @param cacheDisk is apart from that of the logs, so that its failures fail no data directory (A7)
+    /// @param cacheDisk separate from the logs' storage, so that its failures do not fail a data directory (A7)
     record Archive(ObjectStore store, UploadConfig uploads, Storage cacheDisk, CacheConfig cache) {}
 }

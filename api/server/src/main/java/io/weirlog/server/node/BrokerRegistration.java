@@ -26,16 +26,15 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes one life of a broker known to the cluster.
+/// Registers one incarnation of a broker with the cluster.
 ///
-/// @param metadataIndex of the newest metadata that this node has
-/// @param incarnation names this life
+/// @param metadataIndex the index of this node's newest metadata
+/// @param incarnation identifies this run of the broker
 /// @param listeners where the broker is reached, by the names of its listeners
 /// @param directories the ids of its data directories that can be used
-/// @param generations that those directories had at the start, by their ids
-/// @param pageCache see [io.weirlog.replication.ReplicaDisks#pageCacheId]; empty where the machine does not name its
-///     runs
-/// @param stopping at 0 once the node stops, which ends the waiting
+/// @param generations the generations of those directories at startup, by directory id
+/// @param pageCache see [io.weirlog.replication.ReplicaDisks#pageCacheId]; empty if the machine has no boot id
+/// @param stopping reaches 0 when the node stops, which ends the retries
 record BrokerRegistration(
         NodeConfig config,
         MetadataClient client,
@@ -49,11 +48,11 @@ record BrokerRegistration(
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistration.class);
     private static final long RETRY_MILLIS = 100;
 
-    /// Registers. Another process that is in service under the same id keeps its place; one that has just died is out
-    /// of service within a session. A node that has not seen its former registration asks again until it has.
+    /// Registers the broker. A live process with the same id is not displaced; one that has just died is fenced within
+    /// a session timeout. A node whose metadata lack its previous registration retries until they include it.
     ///
-    /// @param cleanStop the record of the life before. It goes once this one has begun: who is refused, or stopped
-    ///     while nobody answers, has written nothing, and has stopped as cleanly as before.
+    /// @param cleanStop the previous incarnation's clean shutdown file. It is deleted only after the registration
+    ///     succeeds: a broker that is rejected or stopped before then has written nothing, so the file is still valid.
     MetadataReply.BrokerRegistered register(Path cleanStop)
             throws NodeStartException, InterruptedException, IOException {
         var registered = register(CleanShutdownFile.read(cleanStop));
@@ -66,7 +65,7 @@ record BrokerRegistration(
         long occupiedMaxNanos =
                 TimeUnit.MILLISECONDS.toNanos(2L * config.cluster().liveness().sessionTimeoutMillis() + 2_000);
         var reply = propose(cleanlyStopped);
-        // Only now: before, there may have been no active controller for hours.
+        // Start the timeout after the first reply: there may have been no active controller for hours.
         long answeredNanos = System.nanoTime();
         var logged = "";
         while (true) {

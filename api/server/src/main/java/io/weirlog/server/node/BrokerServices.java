@@ -90,8 +90,8 @@ final class BrokerServices implements AutoCloseable {
         return Stream.concat(all(parts, BrokerPart::forNodes).stream(), relayed).toList();
     }
 
-    /// Begins to follow the metadata, and so to open partitions, under the epoch that this life of the broker was
-    /// given. [BrokerRecovery#reportAtStart] must have succeeded.
+    /// Subscribes to the metadata, which opens the partitions, under this incarnation's broker epoch.
+    /// [BrokerRecovery#reportAtStart] must have succeeded.
     ///
     /// @param owner ends the subscriptions
     void registered(BrokerEpoch epoch, ResourceStack owner) {

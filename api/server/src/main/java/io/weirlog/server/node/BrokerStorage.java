@@ -123,7 +123,7 @@ final class BrokerStorage implements AutoCloseable {
         return reserve;
     }
 
-    /// In-sync sets, directories and generations are proposed under the epoch that this life of the broker was given.
+    /// Sets the broker epoch under which changes of in-sync sets, directories and generations are proposed.
     void registered(BrokerEpoch epoch) {
         isrController.registered(epoch);
         partitions

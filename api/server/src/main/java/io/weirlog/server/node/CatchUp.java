@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Whether a broker that has started is in sync again, so that whoever restarts one broker after another may go on
-/// to the next. That must not wait for ever: what makes no progress for [#STALLED_MAX], or takes longer than
-/// [#WAIT_MAX], is not waited for.
+/// Tracks whether a restarted broker is back in sync, so that a rolling restart can move on to the next broker. The
+/// wait also ends after [#STALLED_MAX] without progress, or after [#WAIT_MAX] in total.
 final class CatchUp {
     static final Duration STALLED_MAX = Duration.ofMinutes(1);
     static final Duration WAIT_MAX = Duration.ofHours(1);
@@ -31,9 +30,9 @@ final class CatchUp {
         this.progressNanos = nowNanos;
     }
 
-    /// @param behind the replicas here that are not in sync
-    /// @param records how many their logs have together
-    /// @return whether nothing is waited for; once that is so, it stays so
+    /// @param behind the number of local replicas that are out of sync
+    /// @param records the sum of their log end offsets
+    /// @return whether the wait is over; once true, it stays true
     synchronized boolean step(long nowNanos, int behind, long records) {
         if (behind < behindMin || records > recordsMax) {
             progressNanos = nowNanos;
@@ -51,8 +50,8 @@ final class CatchUp {
         return done;
     }
 
-    /// The replicas of `broker` that could be in sync and are not. Those that are only being moved there do not
-    /// count, nor those without a leader, whom nobody can follow.
+    /// Returns the out-of-sync replicas of `broker`. Excludes replicas that a reassignment is adding, and those that
+    /// have no leader to follow.
     static List<TopicPartition> behind(MetadataImage image, BrokerId broker) {
         var behind = new ArrayList<TopicPartition>();
         for (var topic : image.topics()) {

@@ -11,20 +11,21 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The ports at which a broker serves clients. They let clients in, and are drained, in the order in which they were
-/// opened, and close in the opposite one. All share the time that requests under way get.
+/// A broker's client listeners. They start serving and are drained in opening order, and close in reverse order. They
+/// share one grace period for in-flight requests.
 final class ClientListeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
     private final List<Open> open = new ArrayList<>();
     private Duration grace = Duration.ZERO;
-    /// What the clock says may be negative: without a drain the grace is over from the beginning.
+    /// The start of the grace period. It is not initialized to 0 because the clock may be negative, and a close without
+    /// a drain must get no grace.
     private long drainedNanos = System.nanoTime();
 
     private record Open(String name, Endpoint endpoint, ClientListener listener) {}
 
     /// @param name of the endpoint in the broker's registration
-    /// @param endpoint where clients are told to go
+    /// @param endpoint the address advertised to clients
     synchronized void opened(String name, Endpoint endpoint, ClientListener listener) {
         open.add(new Open(name, endpoint, listener));
     }
@@ -59,7 +60,7 @@ final class ClientListeners implements AutoCloseable {
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    /// One that fails keeps no other from being closed.
+    /// Runs the action and only logs a failure, so that the other listeners are still stopped.
     private static void attempt(Open one, Consumer<ClientListener> action) {
         try {
             action.accept(one.listener());

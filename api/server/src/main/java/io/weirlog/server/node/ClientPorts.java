@@ -57,9 +57,9 @@ final class ClientPorts implements AutoCloseable {
     private final ClientListeners listeners = resources.opened(new ClientListeners());
     private final GrpcListener grpc;
 
-    /// What clients can use.
+    /// The services that the broker offers to clients.
     ///
-    /// @param entries for one other protocol, given a channel to the gRPC services
+    /// @param entries creates the entry points for another protocol from a channel to the gRPC services
     record Offer(
             NodeFacts facts,
             TopicLookup topics,
@@ -69,7 +69,7 @@ final class ClientPorts implements AutoCloseable {
 
     /// The limits that all ports share.
     ///
-    /// @param appends the memory of batches without an answer yet
+    /// @param appends the memory budget for batches that await their response
     record Limits(
             AccessControl access,
             ClientConnections connections,
@@ -123,7 +123,7 @@ final class ClientPorts implements AutoCloseable {
                         ? Optional.of(new InboundRequestLimiter.Logins(connections, RpcTable::isOpen))
                         : Optional.empty());
         monitor.measure("arriving", limiter::bytesInUse);
-        // The last one sees a call first.
+        // Interceptors run in reverse list order.
         List<ServerInterceptor> guards = List.of(
                 new QuotaInterceptor(limits.quotas(), chargedElsewhere, offer.streams()),
                 InboundRequestLimiter.admitting(),
@@ -221,7 +221,7 @@ final class ClientPorts implements AutoCloseable {
         listeners.serve();
     }
 
-    /// To the services for clients, from this process.
+    /// Returns an in-process channel to the client services.
     Channel local() {
         return grpc.local();
     }

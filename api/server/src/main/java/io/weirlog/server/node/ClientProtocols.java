@@ -16,11 +16,11 @@ final class ClientProtocols {
     /// The settings of one listener.
     ///
     /// @param listener the name of its endpoint in the broker's registration
-    /// @param title what the log calls it
-    /// @param number 0: any free one
+    /// @param title the port's name in log messages
+    /// @param number the port number, or 0 for any free port
     /// @param setting where the number is configured, for messages
-    /// @param advertisedHost the name that clients are told to use; absent: the node's
-    /// @param advertisedPort the port that they are told to use; absent: the one that is bound
+    /// @param advertisedHost the host advertised to clients; if empty, the node's advertised host
+    /// @param advertisedPort the port advertised to clients; if empty, the bound port
     record Port(
             String listener,
             String title,
@@ -35,7 +35,7 @@ final class ClientProtocols {
     record Protocol(ClientPort module, List<Port> ports) {}
 
     /// @param name as in [ClientPort#name]
-    /// @param title what messages call the protocol
+    /// @param title the protocol's name in messages
     private record Row(String name, String title, List<Port> ports) {}
 
     private ClientProtocols() {}
@@ -53,7 +53,7 @@ final class ClientProtocols {
 
     /// The protocols besides gRPC that the node serves, in the order in which they open.
     ///
-    /// @param modules those that this program has
+    /// @param modules the protocol modules available in this program
     /// @throws NodeStartException if a protocol is configured and its module is missing
     static List<Protocol> configured(NodeConfig config, List<ClientPort> modules) throws NodeStartException {
         if (!config.is(Role.BROKER)) {

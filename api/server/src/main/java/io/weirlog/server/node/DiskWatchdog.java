@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Each directory also gets a probe, a small write and sync every second. It shows a hang while nothing else is
 /// written. Without it the disks of idle followers would look sound when the storage under all nodes stalls.
 final class DiskWatchdog implements AutoCloseable {
-    /// In each watched directory.
+    /// The name of the probe file. Each watched directory has one.
     static final String PROBE = "disk-probe";
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdog.class);
@@ -88,13 +88,14 @@ final class DiskWatchdog implements AutoCloseable {
         resources.opened((AutoCloseable) () -> registry.remove(gauge));
     }
 
-    /// Runs the listener after each look, until the result is closed. It must not wait for a disk.
+    /// Runs the listener after each check of the disks, until the result is closed. The listener must not wait for a
+    /// disk.
     AutoCloseable afterEachLook(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
 
-    /// Names the disks that are late now. One that recovers does not count.
+    /// Describes the disks that are currently late. A recovering disk is not included.
     Optional<String> problem() {
         return disks.stream()
                 .filter(disk -> disk.watch().verdict().state() == DiskHealth.State.LATE)
@@ -102,7 +103,8 @@ final class DiskWatchdog implements AutoCloseable {
                 .reduce((one, other) -> one + "; " + other);
     }
 
-    /// An error is an answer too. The logs notice failed and full disks by themselves.
+    /// Times a small write and sync. An I/O error counts as a response: the logs detect failed and full disks
+    /// themselves.
     private static final class Probe implements Runnable {
         private final Path file;
         private final DiskWatch watch;

@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
 /// Starts a new cluster at the newest feature level that all its founders support. A cluster that has topics, or has
 /// left the first level, keeps its level: operators raise it once they need no rollback.
 ///
-/// @param feed of a controller that has registered
+/// @param feed the metadata feed of this controller, which must have registered
 record InitialFeatureLevel(NodeConfig config, MetadataFeed feed, MetadataClient client) {
     private static final Logger LOG = LoggerFactory.getLogger(InitialFeatureLevel.class);
-    /// For founders that are still starting. One that comes later finds the level that the others agreed on.
+    /// The longest wait for founders that are still starting. A later one gets the level that the others agreed on.
     private static final Duration FOUNDERS_WAIT_MAX = Duration.ofSeconds(3);
 
-    /// Returns once the level is agreed, or cannot be now: the cluster then works at the first one.
+    /// Returns once the level is set or the attempt is given up. In the latter case the level stays unchanged.
     ///
     /// @param startsEmpty whether this node had no metadata before
     void agree(boolean startsEmpty) {

@@ -24,7 +24,8 @@ final class LocalQuorumMember implements AutoCloseable {
         this.disk = disk;
     }
 
-    /// An active member stays what it is until another has taken over.
+    /// Returns the member's role, or non-voter while its disk is late. An active member keeps its role until another
+    /// controller takes over.
     QuorumRole role() {
         var role = quorum.role();
         return isLate() && !(role instanceof QuorumRole.Active) ? new QuorumRole.NotVoter() : role;
@@ -34,7 +35,8 @@ final class LocalQuorumMember implements AutoCloseable {
         return disk.verdict().state() == DiskHealth.State.LATE;
     }
 
-    /// Starts or stops following other controllers. It goes on while the disk recovers and the member catches up.
+    /// Starts or stops following the other controllers. Following continues while the disk recovers and the member
+    /// catches up.
     synchronized void look(Supplier<RemoteFeed> others) {
         boolean needed = isLate() && !(quorum.role() instanceof QuorumRole.Active);
         if (needed && substitute.isEmpty() && !closed) {

@@ -73,7 +73,7 @@ public final class Node implements AutoCloseable {
 
     private Node(LiveConfig live, List<ClientPort> ports) throws NodeStartException {
         this.config = live.started();
-        // Before anything is opened: a node must not start without a protocol that is configured.
+        // Check this before opening anything: a node must not start if a configured protocol is unavailable.
         var protocols = ClientProtocols.configured(config, ports);
         try {
             var directory = resources.opened(
@@ -145,7 +145,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// Who still waits for something once all else is closed waits in vain.
+    /// Interrupts the remaining tasks after a short wait, because the parts they could wait for are already closed.
     private static void stop(ExecutorService executor) throws InterruptedException {
         executor.shutdown();
         if (!executor.awaitTermination(LAST_TASKS_SECONDS_MAX, TimeUnit.SECONDS)) {
@@ -158,14 +158,14 @@ public final class Node implements AutoCloseable {
         return start(config, List.of());
     }
 
-    /// The same, for a program that can serve clients in more protocols.
+    /// Starts a node that can serve additional client protocols.
     ///
-    /// @param ports opened if they are configured
+    /// @param ports the protocol modules; only the configured ones are opened
     public static Node start(NodeConfig config, List<ClientPort> ports) throws NodeStartException {
         return start(new LiveConfig(config), ports);
     }
 
-    /// The same, for a program that watches the settings itself, such as the levels of loggers.
+    /// Starts a node for a caller that also watches the live settings, such as logger levels.
     public static Node start(LiveConfig config, List<ClientPort> ports) throws NodeStartException {
         return new Node(config, ports);
     }
@@ -174,7 +174,7 @@ public final class Node implements AutoCloseable {
         var _ = source.thenAccept(failure::complete);
     }
 
-    /// What people see of the cluster over HTTP, where there is a broker that can tell.
+    /// Adds the JSON API and the console to the HTTP port, as configured. Both need a broker.
     private void serveHttp(NodeBroker served) {
         var network = config.network();
         boolean console = servesConsole();
@@ -196,7 +196,7 @@ public final class Node implements AutoCloseable {
         });
     }
 
-    /// A cluster with TLS shows nothing but metrics without it.
+    /// Whether this node serves the console. A cluster that requires TLS does not serve it over plain HTTP.
     private boolean servesConsole() {
         var network = config.network();
         return config.is(Role.BROKER)
@@ -302,12 +302,12 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// The port for clients; that for nodes if the node is no broker.
+    /// Returns the client port, or the internal port if the node is not a broker.
     public int clientPort() {
         return broker.map(NodeBroker::clientPort).orElseGet(internal::port);
     }
 
-    /// Where clients reach the node, "host:port"; where nodes do if it is no broker.
+    /// Returns the client address as "host:port", or the internal address if the node is not a broker.
     public String clientAddress() {
         return broker.map(NodeBroker::clientAddress)
                 .orElseGet(() -> new Endpoint(internalName(), internal.port()).toString());
@@ -323,7 +323,7 @@ public final class Node implements AutoCloseable {
         return http.map(port -> OptionalInt.of(port.port())).orElseGet(OptionalInt::empty);
     }
 
-    /// What to open in a browser; empty if there is no console.
+    /// Returns the console's URL; empty if there is no console.
     public Optional<String> consoleAddress() {
         return http.filter(_ -> servesConsole()).map(port -> httpAddress(advertisedHost(config), port) + "/");
     }
@@ -341,7 +341,7 @@ public final class Node implements AutoCloseable {
         return failure.copy();
     }
 
-    /// Stops gracefully: leaderships move away, open streams are told, appends under way are finished, logs are closed
+    /// Stops gracefully: hands over leaderships, notifies open streams, finishes in-flight appends and closes the logs
     /// cleanly.
     @Override
     public synchronized void close() {

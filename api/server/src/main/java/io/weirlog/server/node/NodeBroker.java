@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's part as a broker, through its whole life:
+/// Runs a node's broker role through its lifecycle:
 ///
 /// ```
 /// register, fenced -> follow the metadata, open the partitions -> in service, serve clients
@@ -73,13 +73,13 @@ final class NodeBroker implements AutoCloseable {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile @Nullable BrokerLifecycleManager lifecycle;
-    /// There once the broker serves clients.
+    /// Null until the broker serves clients.
     private volatile @Nullable CatchUp catchUp;
     private volatile @Nullable LateDisks lateDisks;
 
     /// Listens for clients and turns them away until [#start].
     ///
-    /// @param access who clients are, and what they may do
+    /// @param access authenticates and authorizes clients
     /// @param protocols served besides gRPC
     NodeBroker(
             NodeConfig config,
@@ -138,12 +138,12 @@ final class NodeBroker implements AutoCloseable {
         return Math.max(limits.maxRequestBytes(), limits.maxFetchBytes()) + limits.maxRequestBytes() + ENVELOPE_BYTES;
     }
 
-    /// Where other brokers follow what this one leads.
+    /// Returns the service from which followers replicate the partitions that this broker leads.
     ReplicationApi replication() {
         return replication;
     }
 
-    /// What other nodes ask of this one as a broker.
+    /// Returns the broker services that other nodes call.
     List<ServerServiceDefinition> internalServices() {
         var offered = new ArrayList<>(services.forNodes());
         offered.add(replication.definition(devices.buffers()));
@@ -154,11 +154,11 @@ final class NodeBroker implements AutoCloseable {
     ///
     /// @param internal where other nodes reach this one
     void start(Endpoint internal) throws NodeStartException {
-        // The start would wait for ever for metadata that no longer arrive.
+        // Abort if the metadata fail; otherwise the start would wait for them forever.
         var _ = metadata.failure().thenAccept(failure::complete).thenRun(stopping::countDown);
         try {
             new QuorumIdentityCheck(config, metadata.feed(), services.recovery, devices.ids(), stopping).await();
-            // Before any partition is opened: a new life of the broker gives its partitions new leader epochs.
+            // Register before opening any partition: a new incarnation gives its partitions new leader epochs.
             var registered = registration(internal).register(cleanStop);
             recallDirectories();
             reportLogs(registered.epoch());
@@ -188,7 +188,7 @@ final class NodeBroker implements AutoCloseable {
                 }
                 LOG.warn("waiting for the active controller to unfence this broker");
             }
-            // The answer may have come before the metadata that say the same, and before the roles that they give.
+            // The controller's reply may arrive before the metadata that unfence this broker and assign its roles.
             awaitUnfencedInMetadata();
             awaitOpen(metadata.feed().image().index());
             if (failure.isDone()) {
@@ -234,7 +234,8 @@ final class NodeBroker implements AutoCloseable {
         return late;
     }
 
-    /// Gives up after a while: the broker may have been fenced again. It serves then, but is not ready.
+    /// Waits a limited time, because the broker may have been fenced again. It then serves clients but reports not
+    /// ready.
     private void awaitUnfencedInMetadata() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + UNFENCED_WAIT_MAX.toNanos();
         var image = metadata.feed().image();
@@ -301,7 +302,8 @@ final class NodeBroker implements AutoCloseable {
         if (!begun.inService() || isFencedIn(metadata.feed().image())) {
             return new Readiness.State.NotReady("the broker is fenced");
         }
-        // Disks that are all late alike would take the whole cluster out of its load balancer.
+        // Report a late disk only if others are faster. Otherwise equally slow disks would take the whole cluster out
+        // of its load balancer.
         var late = lateDisks;
         var diskProblem = metadata.disks().problem().filter(_ -> late != null && late.isOutpaced(config.nodeId()));
         if (diskProblem.isPresent()) {
@@ -324,7 +326,7 @@ final class NodeBroker implements AutoCloseable {
                         "the broker serves, and catches up with " + behind.size() + " partitions");
     }
 
-    /// To the services for clients, from this process.
+    /// Returns an in-process channel to the client services.
     Channel localClients() {
         return ports.local();
     }
@@ -345,7 +347,7 @@ final class NodeBroker implements AutoCloseable {
         return failure.copy();
     }
 
-    /// Gives up the leaderships that somebody else can have, and tells the clients.
+    /// Hands over the leaderships that other brokers can take, then notifies clients of the stop.
     void drain() {
         stopping.countDown();
         var begun = lifecycle;

@@ -30,7 +30,7 @@ final class NodeClock implements ReplicationClock {
     private final Executor writer;
     private final AtomicBoolean storing = new AtomicBoolean();
 
-    /// The expected time of the last look, less the monotonic time of that look.
+    /// The expected wall time minus the monotonic time, as of the last retention check.
     private volatile long expectedOffsetMillis;
 
     private boolean behind;
@@ -97,7 +97,7 @@ final class NodeClock implements ReplicationClock {
         return Math.min(machine.wallMillis(), expectedOffsetMillis + monotonicMillis());
     }
 
-    /// Retention goes on after a failure: it may be what frees a full disk.
+    /// Stores the time. A failure is only logged, because retention must keep running to free a full disk.
     private void store(long millis) {
         try {
             SmallFiles.replace(storage, file, millis + "\n");

@@ -68,7 +68,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's way to the metadata: as a voter of the quorum, or through those who are.
+/// Gives a node access to the metadata, either as a voter of the quorum or through the voters.
 final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMetadata.class);
     private static final Duration READY_MAX = Duration.ofSeconds(60);
@@ -100,8 +100,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
 
     private boolean closed;
 
-    /// @param executor runs what answers of other nodes call back
-    /// @param meters where to tell how the metadata are doing
+    /// @param executor runs the callbacks for responses from other nodes
+    /// @param meters the registry for metadata metrics
     NodeMetadata(
             LiveConfig liveConfig,
             NodeIdentity identity,
@@ -176,7 +176,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             services.add(
                     new ControllerApi(identity, controllers, controller, router, feeds, quorum.get()::newestIndex));
             compareHistories(quorum.get(), apart);
-            // What another node has passed on is not passed on again.
+            // A request that another node has forwarded is not forwarded again.
             services.add(new QuorumApi(config.nodeId(), quorum, feed::image, client, Optional::empty)::definition);
         }
     }
@@ -198,7 +198,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         return role instanceof QuorumRole.Active || role instanceof QuorumRole.Following;
     }
 
-    /// A controller that was removed goes on as one who follows the others.
+    /// Makes a controller that was removed from the quorum fetch the metadata from the remaining ones.
     private synchronized void followOthers(MetadataQuorum former, FeedServer feeds) {
         if (!closed) {
             feeds.end();
@@ -228,13 +228,12 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 new SettingChecks.Machine(DiskReserve.DISKS, OpenFileLimit::ofThisProcess));
     }
 
-    /// What other nodes ask of this one as a controller.
+    /// Returns the controller services that other nodes call.
     List<BindableService> services() {
         return List.copyOf(services);
     }
 
-    /// Waits until an active controller is known. One of several voters waits for the others for as long as it takes
-    /// to start them.
+    /// Waits until an active controller is known. In a quorum of several voters, the wait has no time limit.
     ///
     /// @param raft where the other controllers reach this one
     void awaitReady(Endpoint raft) throws NodeStartException {
@@ -277,7 +276,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         }
     }
 
-    /// A member that learns of its removal when it asks for votes has stopped, and cannot be added as it is.
+    /// Fails if the member learned of its removal while requesting votes. It has then stopped, and cannot rejoin with
+    /// its current metadata.
     private void checkNotRemoved(MetadataQuorum member) throws NodeStartException {
         if (member.removed().isDone()) {
             throw new NodeStartException("this node was removed from the controllers while it was down: move "
@@ -287,8 +287,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         }
     }
 
-    /// Makes this controller known to all nodes. What the metadata say here does not count yet: one that was removed
-    /// and joins again goes through the log from before its removal, where it was still known.
+    /// Registers this controller even if the local metadata already list it. A controller that rejoins replays the log
+    /// from before its removal, so that entry may be stale.
     ///
     /// @param endpoints by which other nodes reach it
     void register(Map<String, Endpoint> endpoints) throws NodeStartException {
@@ -317,7 +317,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         }
     }
 
-    /// Whether the node takes part in the metadata, for one that is no broker.
+    /// Returns the readiness of a controller-only node, which depends on its role in the quorum.
     Readiness.State readiness() {
         return switch (quorum.map(MetadataQuorum::role).orElseGet(QuorumRole.Searching::new)) {
             // An active controller hands over by itself if the others' disks are faster.
@@ -331,8 +331,8 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         };
     }
 
-    /// Waits until the other controllers are a majority without this one, as where another one has just been
-    /// restarted. If none is active there is nothing to wait for.
+    /// Waits until the other controllers form a majority without this one, for example after one of them has restarted.
+    /// Returns at once if no controller is active.
     void awaitDispensable(Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (quorumService()

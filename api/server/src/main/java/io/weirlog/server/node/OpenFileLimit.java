@@ -6,21 +6,21 @@ import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Whether the operating system lets this process open as many files as its partitions take.
+/// Checks that the process's open file limit is high enough for its partitions.
 final class OpenFileLimit {
-    /// Connections, metadata, what is rolled, cleaned or sent at the moment, and the JVM itself.
+    /// File descriptors for connections, metadata, the JVM, and segments being rolled, cleaned or sent.
     private static final long BESIDE_PARTITIONS = 2048;
 
     private OpenFileLimit() {}
 
-    /// Empty where the system does not tell.
+    /// Returns the limit; empty if the operating system does not report one.
     static OptionalLong ofThisProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? OptionalLong.of(system.getMaxFileDescriptorCount())
                 : OptionalLong.empty();
     }
 
-    /// What to tell whoever runs the node; empty if all is well.
+    /// Returns a warning for the operator; empty if the limit is high enough.
     static Optional<String> warning(long openFilesMax, int partitions) {
         var needed = partitions + FileStorage.REOPENED_FILES_MAX + BESIDE_PARTITIONS;
         return openFilesMax >= needed

@@ -43,7 +43,7 @@ final class QuorumBootstrap {
         this.executor = executor;
     }
 
-    /// Waits until that is clear.
+    /// Polls the other controllers until their responses allow a decision.
     ///
     /// @return whether this node forms the quorum with the others; it joins them otherwise
     boolean awaitForms() throws NodeStartException {
@@ -109,7 +109,7 @@ final class QuorumBootstrap {
         return answers;
     }
 
-    /// What a node answers that has no metadata.
+    /// The quorum service of a node that has no metadata yet. It reports only the node id.
     private static final class NothingYet extends QuorumServiceGrpc.QuorumServiceImplBase {
         private final BrokerId self;
 

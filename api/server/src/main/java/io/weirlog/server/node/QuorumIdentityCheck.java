@@ -71,7 +71,8 @@ record QuorumIdentityCheck(
         }
     }
 
-    /// Another quorum may have a broker of the same id. This one would displace it, and open a recovery there.
+    /// Whether the metadata list this broker. The id alone is not enough: another quorum may have a broker with the
+    /// same id, and registering would displace that broker and start a recovery there.
     private boolean isKnown() {
         var image = feed.image();
         return image.broker(config.nodeId())
@@ -91,8 +92,7 @@ record QuorumIdentityCheck(
                 .isPresent();
     }
 
-    /// One of the partitions that this node keeps. A directory that cannot be read is out of service, and is passed
-    /// by.
+    /// Returns any partition directory of this node. Unreadable data directories are offline and are skipped.
     static Optional<Path> anyPartition(NodeConfig config) {
         for (var root : config.logs().directories()) {
             var partitions = BrokerDirectory.partitionsIn(root);

@@ -26,12 +26,12 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts this node's member of the metadata quorum, if it is a controller. Refuses a configuration by which the
-/// quorum would lose a voter without noticing, or would begin a second time.
+/// Starts this node's member of the metadata quorum, if it is a controller. Rejects a configuration that would silently
+/// drop a voter or bootstrap the quorum a second time.
 record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path directory, Executor executor) {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumStart.class);
 
-    /// @param meters where to tell how the metadata are doing
+    /// @param meters the registry for metadata metrics
     /// @param apart gets the voters with another history, whose messages the member refuses; thread-safe
     Optional<MetadataQuorum> start(MeterRegistry meters, Set<BrokerId> apart) throws NodeStartException {
         if (formerState() == PreviousVoterState.VOTER) {
@@ -101,8 +101,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
         }
     }
 
-    /// What a removed controller knew is of the past. Out of the way, it does not keep the node from joining once
-    /// its roles say again that it is one.
+    /// Moves the stale metadata directory aside and returns its new path, so that the node can join the quorum again.
     private Path putAside() throws NodeStartException {
         try {
             for (int number = 1; ; number++) {
@@ -138,14 +137,15 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
                 tls.quorum());
     }
 
-    /// No broker's disk can be acted on while the metadata wait for theirs, so these get half the time.
+    /// The metadata disk gets half the disk timeout: while it hangs, the quorum cannot react to a broker's late disk.
     private QuorumConfig.Timeouts timeouts() {
         var liveness = config.cluster().liveness();
         return new QuorumConfig.Timeouts(liveness.electionTimeoutMillis(), liveness.diskTimeoutMillis() / 2);
     }
 
-    /// The others go on calling the address that this controller was added with. One that its own configuration
-    /// does not name may have been added with another port on purpose, which leads here.
+    /// Rejects a changed Raft port, because the other voters keep using the address that this controller was added
+    /// with. A controller that its own configuration does not list is exempt: it may have been added with a forwarded
+    /// port.
     private void checkPort(MetadataQuorum quorum) throws NodeStartException {
         var voters = quorum.describe().voters();
         var own = config.cluster().controller(config.nodeId());

@@ -19,7 +19,7 @@ record RecoveryWait(
         CompletableFuture<Throwable> failure,
         CountDownLatch stopping,
         LongSupplier nanos) {
-    /// Without a single log opened: a large one that is read whole takes its time.
+    /// The longest wait without any log being opened. A full scan of a large log can take hours.
     static final Duration STALLED_MAX = Duration.ofHours(6);
 
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(2);
@@ -30,7 +30,7 @@ record RecoveryWait(
 
     @FunctionalInterface
     interface Opening {
-        /// False if they are not all open after that time.
+        /// Returns whether all partitions opened within the timeout.
         boolean await(Duration timeout) throws InterruptedException;
     }
 

@@ -12,7 +12,7 @@ public final class ResourceStack implements AutoCloseable {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private boolean closed;
 
-    /// Returns the part that was given. After [#close] it is closed at once.
+    /// Adds the resource and returns it. After [#close], the resource is closed at once.
     public synchronized <T extends AutoCloseable> T opened(T part) {
         if (closed) {
             close(part);
@@ -22,7 +22,7 @@ public final class ResourceStack implements AutoCloseable {
         return part;
     }
 
-    /// Closes all, also those after one that fails.
+    /// Closes all resources, even if some fail to close.
     @Override
     public synchronized void close() {
         closed = true;

@@ -86,12 +86,12 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
                 .findFirst();
     }
 
-    /// Of the data directories that could be used at the start.
+    /// Returns the disk watches of the data directories that were usable at startup.
     Map<Path, DiskWatch> watches() {
         return watches;
     }
 
-    /// For streams between brokers, of either end.
+    /// Returns the threads for both ends of replication streams.
     StreamThreads streamThreads() {
         return streamThreads;
     }
@@ -101,7 +101,7 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
         return directories.recall(registered);
     }
 
-    /// Returns the ids of the usable data directories, in their configured order.
+    /// Returns the sorted ids of the usable data directories.
     List<UUID> ids() {
         return directories.ids();
     }

@@ -16,7 +16,7 @@ record VoterAutoJoin(NodeConfig config, NodeConnections connections) {
     private static final Logger LOG = LoggerFactory.getLogger(VoterAutoJoin.class);
     private static final long ANSWER_SECONDS_MAX = 30;
 
-    /// Asks each of the others until one has done it. To be repeated while this node does not vote.
+    /// Asks the other controllers in turn until one adds this node. The caller retries until the node is a voter.
     void attempt() {
         var own = config.cluster().controller(config.nodeId()).orElseThrow();
         var request = AddControllerRequest.newBuilder()

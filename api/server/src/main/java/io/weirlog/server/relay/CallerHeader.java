@@ -17,8 +17,8 @@ import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
 
-/// Public services that brokers call among themselves have no field for the caller: it stands in a header. Without it,
-/// or with one that means another node, a call gets no further.
+/// Identifies the calling broker in a header, because requests of the public services have no field for it. A call is
+/// rejected if the header is missing or addresses another node.
 public final class CallerHeader {
     private static final Metadata.Key<Caller> KEY =
             Metadata.Key.of("weirlog-caller-bin", ProtoUtils.metadataMarshaller(Caller.getDefaultInstance()));
@@ -32,7 +32,7 @@ public final class CallerHeader {
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers), RequestOrigin.passingOn());
     }
 
-    /// Turns away who does not say that it is a node of this cluster and means this one.
+    /// Returns an interceptor that rejects calls unless their header names this cluster and addresses this node.
     public static ServerInterceptor gate(NodeIdentity identity) {
         return new ServerInterceptor() {
             @Override

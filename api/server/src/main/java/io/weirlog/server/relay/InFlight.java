@@ -11,7 +11,7 @@ final class InFlight {
     private final int eachMax;
     private final Map<RelayedRpc, AtomicInteger> counts = new EnumMap<>(RelayedRpc.class);
 
-    /// @param eachMax of one kind
+    /// @param eachMax the limit for each kind of request
     InFlight(int eachMax) {
         this.eachMax = eachMax;
         for (var rpc : RelayedRpc.values()) {

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the leaders of many partitions at the same time, each once for all of its own, and puts the answers into the
-/// order of the questions. What a broker turns out not to lead is asked again where the metadata then point to; a
-/// leader that fails costs its own partitions only.
+/// Queries the leaders of many partitions in parallel, with one request per leader, and returns the answers in question
+/// order. If a broker no longer leads a partition, the question is retried at the leader in the current metadata. A
+/// leader's failure affects only its own partitions.
 ///
-/// @param <Q> what is asked about one partition
-/// @param <A> what is answered about it
+/// @param <Q> the question about one partition
+/// @param <A> the answer for one partition
 public final class LeaderQuery<Q, A> {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderQuery.class);
 
@@ -31,7 +31,7 @@ public final class LeaderQuery<Q, A> {
     private final Relay relay;
     private final Executor executor;
 
-    /// How questions of one kind are asked.
+    /// Routes and executes one kind of question.
     public interface Asked<Q, A> {
         /// The other broker that leads the partition; empty if this one is to answer.
         Optional<BrokerId> elsewhere(Q question);
@@ -42,23 +42,23 @@ public final class LeaderQuery<Q, A> {
         /// Another broker's answers, one for each question.
         CompletableFuture<List<A>> at(BrokerId broker, List<Q> questions);
 
-        /// What is wrong with an answer, if anything.
+        /// Returns the answer's error, if any.
         Optional<Problem> problem(A answer);
 
-        /// The answer that tells of a problem.
+        /// Builds an answer that carries the error.
         A failed(Q question, Problem problem);
     }
 
-    /// @param executor where this broker's own answers are found, and where the questions are sorted
+    /// @param executor computes this broker's own answers and groups the questions by leader
     public LeaderQuery(Asked<Q, A> asked, Relay relay, Executor executor) {
         this.asked = asked;
         this.relay = relay;
         this.executor = executor;
     }
 
-    /// Never fails: what went wrong is in the answers.
+    /// Returns the answers. The future never fails: each answer carries its own error.
     ///
-    /// @param waitMillisMax for how long to look for leaders; an attempt under way is waited for
+    /// @param waitMillisMax how long to keep retrying; an attempt in flight is always awaited
     public CompletableFuture<List<A>> ask(List<Q> questions, long waitMillisMax) {
         var pending = new Pending(questions, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillisMax));
         pending.executor.execute(() -> pending.attempt(pending.all()));
@@ -110,7 +110,7 @@ public final class LeaderQuery<Q, A> {
             });
         }
 
-        /// A fault is an answer, too: whoever asks waits for nothing else.
+        /// Turns an exception into a failed future; otherwise the caller would wait forever.
         private CompletableFuture<List<A>> answers(Optional<BrokerId> broker, List<Q> part) {
             try {
                 return broker.map(id -> asked.at(id, part)).orElseGet(() -> asked.here(part));

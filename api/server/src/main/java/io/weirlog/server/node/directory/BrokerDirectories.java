@@ -64,7 +64,8 @@ public final class BrokerDirectories implements AutoCloseable {
         }
     }
 
-    /// Partitions that the node had before `data.dirs` was given would be missed. An evacuation leaves only files.
+    /// Fails if the node's own directory holds partitions but is not in `data.dirs`, since they would be ignored. Plain
+    /// files are allowed, because an evacuation leaves some.
     private static void refuseForgotten(List<Path> roots, Path home) throws NodeStartException {
         var partitions = BrokerDirectory.partitionsIn(home);
         if (roots.stream().map(BrokerDirectories::canonical).anyMatch(canonical(home)::equals)
@@ -125,7 +126,7 @@ public final class BrokerDirectories implements AutoCloseable {
                 .orElse("");
     }
 
-    /// As the partitions see them, those that cannot be used included.
+    /// Returns all data directories, including unusable ones, with the paths that hold their partitions.
     public List<DataDirectory> directories() {
         return List.copyOf(directories);
     }
@@ -145,12 +146,12 @@ public final class BrokerDirectories implements AutoCloseable {
         return absent;
     }
 
-    /// The ids of those that can be used.
+    /// Returns the sorted ids of the usable directories.
     public List<UUID> ids() {
         return opened.stream().map(BrokerDirectory::id).sorted().toList();
     }
 
-    /// The same by the paths under which the partitions know them.
+    /// Returns the ids of the usable directories, keyed by the path that holds their partitions.
     public Map<Path, UUID> idsByPath() {
         return opened.stream()
                 .collect(Collectors.toMap(folder -> BrokerDirectory.partitionsIn(folder.root()), BrokerDirectory::id));

@@ -33,9 +33,9 @@ public final class BrokerDirectory implements AutoCloseable {
         this.lock = lock;
     }
 
-    /// Takes the folder for a node, making it if it does not exist.
+    /// Locks the directory for a node, creating it if necessary.
     ///
-    /// @throws NodeStartException if it is another's, or in use
+    /// @throws NodeStartException if it belongs to another node or is in use
     /// @throws IOException if it cannot be used at all: the disk may have failed
     static BrokerDirectory open(Path root, NodeIdentity owner) throws IOException, NodeStartException {
         PrivateDirectory.create(root);
@@ -60,7 +60,7 @@ public final class BrokerDirectory implements AutoCloseable {
         return root.resolve("partitions");
     }
 
-    /// Whether the folder has been some node's.
+    /// Whether a node has written its identity file to the directory.
     static boolean isIdentified(Path root) {
         return Files.exists(root.resolve(PROPERTIES));
     }

@@ -28,7 +28,7 @@ public final class CleanShutdownFile {
 
     private CleanShutdownFile() {}
 
-    /// The epoch of the life that the record is of. A damaged record counts for nothing.
+    /// Returns the broker epoch of the incarnation that stopped cleanly; empty if the file is missing or corrupt.
     public static Optional<BrokerEpoch> read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -38,7 +38,7 @@ public final class CleanShutdownFile {
         return sound ? Optional.of(new BrokerEpoch(Long.parseLong(fields.group(2)))) : Optional.empty();
     }
 
-    /// Makes the record disappear, durably: what is written from now on is not covered by it.
+    /// Deletes the file durably, because it does not cover later writes.
     public static void remove(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {
             AtomicFile.syncDirectory(

@@ -31,7 +31,7 @@ public final class KnownDirectories {
     private static final int ABSENT_MAX = 100;
 
     private final Path file;
-    /// What the file says.
+    /// The lines of the file as they were read.
     private final List<String> noted;
 
     private final List<Known> entries = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class KnownDirectories {
                 .forEach(id -> entries.add(new Known(id, Path.of(""), Path.of(id.toString()))));
     }
 
-    /// Why a folder must not be used, or made: its disk is not there.
+    /// Returns advice if the directory's disk is not mounted. The directory must then be neither used nor created.
     Optional<DirectoryAdvice> missing(Path root) throws IOException {
         var known = at(root);
         if (known.isEmpty()
@@ -106,7 +106,7 @@ public final class KnownDirectories {
     /// Notes the directories that are in use. A full disk must not keep the node from starting, so a failed write is
     /// only logged.
     ///
-    /// @return those of earlier starts that are neither in use nor configured and offline
+    /// @return the directories of earlier starts that are now absent, except configured ones that are offline
     AbsentDirectories note(Collection<BrokerDirectory> opened, Collection<Path> configured) {
         var offline = new HashSet<>(
                 configured.stream().map(KnownDirectories::absolute).toList());
@@ -173,7 +173,7 @@ public final class KnownDirectories {
         return path.toAbsolutePath().normalize();
     }
 
-    /// The highest directory above the folder, or above where it would be, that is on the same file system.
+    /// Returns the mount point of the file system that holds the directory or its nearest existing ancestor.
     private static Path mountPoint(Path directory) throws IOException {
         var existing = absolute(directory);
         for (var parent = existing.getParent(); !Files.exists(existing) && parent != null; ) {

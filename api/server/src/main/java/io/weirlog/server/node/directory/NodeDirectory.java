@@ -34,10 +34,10 @@ public final class NodeDirectory implements AutoCloseable {
         this.clusterId = clusterId;
     }
 
-    /// Takes the folder for a node, making it if it does not exist.
+    /// Locks the directory for a node, creating it if necessary.
     ///
-    /// @param wantedClusterId if present, the cluster that the folder must be of; a new folder becomes of it
-    /// @param makesCluster whether a new folder may become that of a new cluster
+    /// @param wantedClusterId if present, the cluster id that an existing directory must have and a new one gets
+    /// @param makesCluster whether a cluster id may be generated for a new directory
     public static NodeDirectory open(Path root, BrokerId nodeId, Optional<String> wantedClusterId, boolean makesCluster)
             throws NodeStartException {
         var lock = openLock(root);
@@ -48,7 +48,7 @@ public final class NodeDirectory implements AutoCloseable {
             }
             var clusterId = identify(root, nodeId, wantedClusterId, makesCluster);
             Files.createDirectories(root.resolve("metadata"));
-            // What is stored below would be lost with the names that lead to it.
+            // Sync the directory entries: if a crash lost them, the files below would be lost too.
             AtomicFile.syncDirectory(root);
             return new NodeDirectory(root, lock, clusterId);
         } catch (IOException e) {
@@ -117,7 +117,7 @@ public final class NodeDirectory implements AutoCloseable {
         return clusterId;
     }
 
-    /// Where a broker's stop with everything flushed is remembered: [CleanShutdownFile].
+    /// Returns the path of the [CleanShutdownFile].
     public Path cleanStop() {
         return root.resolve("clean-stop");
     }
