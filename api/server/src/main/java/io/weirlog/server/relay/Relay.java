@@ -30,10 +30,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This broker's way to the others, for what clients ask of it and only these can answer.
+/// Forwards client requests that only another broker can answer.
 ///
-/// Relayed calls go to the port for nodes. What is served there has no relay itself, so no request is passed on twice.
-/// They have connections of their own: records on their way must not hold up heartbeats. Thread-safe.
+/// Forwarded calls go to the internal port. Its services have no relay, so no request is forwarded twice. The relay has
+/// its own connections, so that records cannot delay heartbeats. Thread-safe.
 public final class Relay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
 
@@ -45,9 +45,9 @@ public final class Relay implements AutoCloseable {
     private final RelayMeters meters;
     private final ScheduledExecutorService timers = Timers.named("weirlog-relay-timer");
 
-    /// @param addresses where brokers listen for other nodes, as far as it is known
+    /// @param addresses returns a broker's internal endpoint, if known
     /// @param messageBytesMax the largest message that another broker may answer with
-    /// @param inFlightMax the requests of one kind that may wait at the same time
+    /// @param inFlightMax the maximum number of in-flight requests of each kind
     public Relay(
             NodeIdentity identity,
             NodeTls tls,
@@ -63,7 +63,7 @@ public final class Relay implements AutoCloseable {
         this.meters = new RelayMeters(registry, inFlight);
     }
 
-    /// Room for one request among those of its kind in flight; false if there is none. Given back by [#leave].
+    /// Takes an in-flight slot for this kind of request; returns false if none is free. [#leave] releases the slot.
     public boolean tryEnter(RelayedRpc rpc) {
         var entered = inFlight.tryEnter(rpc);
         if (entered) {
@@ -80,7 +80,7 @@ public final class Relay implements AutoCloseable {
         return ServerProblems.overloaded("requests that wait for other brokers (relay.max.in.flight)");
     }
 
-    /// Tells the metrics of batches that were passed on.
+    /// Records the bytes of forwarded batches in the metrics.
     public void passedOn(RelayedRpc rpc, long bytes) {
         meters.bytes(rpc, bytes);
     }
@@ -90,7 +90,7 @@ public final class Relay implements AutoCloseable {
         return timers;
     }
 
-    /// Runs a short task soon, on another thread. A node that stops has nothing left to do.
+    /// Runs a short task on the timer thread. The task is dropped if the node is stopping.
     public void execute(Runnable task) {
         try {
             timers.execute(task);
@@ -99,9 +99,10 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /// A new call to that broker; empty if nobody knows where it is. What it answers comes on the network's threads.
+    /// Creates a call to the broker; empty if its address is unknown or this node is stopping. Responses arrive on
+    /// network threads.
     ///
-    /// @param context that the call belongs to: it ends with that
+    /// @param context the call's context; cancelling it cancels the call
     public <Q, R> Optional<ClientCall<Q, R>> newCall(Context context, BrokerId broker, MethodDescriptor<Q, R> method) {
         var previous = context.attach();
         try {
@@ -127,12 +128,13 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /// A call to that broker has failed: the next one tries at once to connect again.
+    /// Reports a failed call, so that the next call to that broker reconnects without a backoff.
     public void failed(BrokerId broker) {
         addresses.apply(broker).ifPresent(connections::retryNow);
     }
 
-    /// What to tell a client about a call to `broker` that failed: what that said, or that it was silent.
+    /// Translates a failed call to `broker` into an error for the client: either that broker's own error, or one saying
+    /// that it did not respond.
     public static Problem problem(BrokerId broker, Throwable failure) {
         var cause = Futures.cause(failure);
         if (cause instanceof ProblemException relayed) {
@@ -144,7 +146,8 @@ public final class Relay implements AutoCloseable {
                 : problem;
     }
 
-    /// Asks once. The answer fails with a [ProblemException]. Whoever cancels it calls the call off.
+    /// Sends a unary request without retries. On an error the future fails with a [ProblemException]. Cancelling the
+    /// future cancels the call.
     public <Q, R> CompletableFuture<R> ask(
             RelayedRpc rpc, BrokerId broker, MethodDescriptor<Q, R> method, Q request, long waitMillisMax) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(waitMillisMax, TimeUnit.MILLISECONDS);

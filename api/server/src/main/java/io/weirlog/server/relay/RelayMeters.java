@@ -7,7 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/// What a broker passes on to others.
+/// The metrics of forwarded requests.
 final class RelayMeters implements AutoCloseable {
     private final MeterSet meters;
     private final Map<RelayedRpc, Counter> requests = new EnumMap<>(RelayedRpc.class);

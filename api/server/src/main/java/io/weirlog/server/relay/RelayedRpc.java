@@ -2,7 +2,7 @@ package io.weirlog.server.relay;
 
 import java.util.Locale;
 
-/// What clients ask for that other brokers are asked in turn.
+/// The kinds of forwarded requests. Each kind has its own in-flight limit.
 public enum RelayedRpc {
     APPEND,
     PRODUCE,
@@ -12,15 +12,15 @@ public enum RelayedRpc {
     DELETE_RECORDS,
     GROUPS,
     TRANSACTIONS,
-    /// Calls about transactions wait for these.
+    /// Counted separately because transaction calls wait for markers.
     TRANSACTION_MARKERS,
     QUEUES,
     /// Takes that wait for jobs. They must leave room for settlements.
     QUEUE_WAITS,
-    /// Calls about queues wait for these.
+    /// Counted separately because queue calls wait for offers.
     QUEUE_OFFERS;
 
-    /// As metrics name it.
+    /// Returns the label value used in metrics.
     String tag() {
         return name().toLowerCase(Locale.ROOT);
     }

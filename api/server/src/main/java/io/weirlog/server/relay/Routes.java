@@ -4,13 +4,13 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Routing;
 
-/// How requests choose their way, and what sends them on another one.
+/// The routing and retry rules of forwarded requests.
 public final class Routes {
-    /// How long a request waits for a partition to have a leader that answers, unless its own deadline is earlier: an
-    /// election takes about a second, what takes longer is the client's to know.
+    /// How long a request waits for a responsive leader, unless its own deadline is earlier. An election takes about a
+    /// second; a much longer outage should be reported to the client.
     public static final long PATIENCE_MILLIS = 5_000;
 
-    /// Between one attempt and the next.
+    /// The pause between attempts.
     public static final long BACKOFF_MILLIS = 50;
 
     private Routes() {}
@@ -19,7 +19,7 @@ public final class Routes {
         return routing == Routing.ROUTING_LEADER_ONLY;
     }
 
-    /// Whether another broker, or the same one a little later, may know better.
+    /// Whether a retry may succeed, at another broker or a little later at the same one.
     public static boolean goesElsewhere(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_NOT_LEADER
                 || problem.getReason() == ErrorReason.ERROR_REASON_NO_LEADER

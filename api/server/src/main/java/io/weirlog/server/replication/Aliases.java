@@ -5,11 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The numbers that stand for partitions on one stream. The follower draws them, the leader learns them. One direction
-/// of
-/// the stream may use them while the other adds to them.
+/// Maps partitions to numeric aliases on one stream. The follower assigns them and the leader learns them. Thread-safe,
+/// because one direction of the stream may read the map while the other adds to it.
 final class Aliases {
-    /// As many as a broker can have partitions.
+    /// The maximum number of partitions on a broker.
     private static final int ALIASES_MAX = 200_000;
 
     private final Map<TopicPartition, Integer> byPartition = new HashMap<>();

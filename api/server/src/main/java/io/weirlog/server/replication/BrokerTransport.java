@@ -32,7 +32,7 @@ import java.util.function.Function;
 ///                                   something that lets only HTTP through, or if BoringSSL lacks a node's type of key
 /// ```
 public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
-    /// The first feature level of a version that speaks in frames.
+    /// The first feature level whose brokers support framed streams.
     private static final int FRAMES_SINCE = 2;
 
     private static final int FRAMES_OVER_TLS_SINCE = 3;
@@ -47,7 +47,7 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
     private final RepairCalls repairs;
     private final Set<BrokerId> onlyCalls = ConcurrentHashMap.newKeySet();
 
-    /// @param brokers what the metadata know of a broker
+    /// @param brokers looks up a broker in the metadata
     /// @param messageBytesMax the largest message from a leader: a batch of the largest size and its envelope
     public BrokerTransport(
             NodeIdentity identity,

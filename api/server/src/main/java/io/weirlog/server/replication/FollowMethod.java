@@ -25,7 +25,7 @@ final class FollowMethod {
 
     private FollowMethod() {}
 
-    /// @param buffers where batches lie that the network has in pieces
+    /// @param buffers supplies the memory for batches that arrive in several pieces
     static MethodDescriptor<FollowRequest, Framed<FollowResponse>> of(BufferSource buffers) {
         return ReplicationServiceGrpc.getFollowMethod().toBuilder(
                         ProtoUtils.marshaller(FollowRequest.getDefaultInstance()),

@@ -21,9 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What a follower's broker says, as protobuf. A stream's two ends have one of their own each, which knows the aliases.
+/// Encodes and decodes a follower's messages as protobuf. Each end of a stream has its own instance and aliases.
 final class FollowRequests {
-    /// Acknowledgements in one message, so that no message grows with the number of partitions.
+    /// The maximum number of acknowledgements and proofs in one message, so that its size stays bounded however many
+    /// partitions there are.
     private static final int TOGETHER_MAX = 10_000;
 
     private final Aliases aliases;
@@ -32,7 +33,7 @@ final class FollowRequests {
         this.aliases = aliases;
     }
 
-    /// What the sender made of nonsense.
+    /// A received message violates the protocol.
     static final class Malformed extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -41,8 +42,8 @@ final class FollowRequests {
         }
     }
 
-    /// Acknowledgements and proofs that follow one another travel together. What concerns a partition that was
-    /// never opened on this stream is left out: it belongs to a stream before.
+    /// Encodes the messages, batching consecutive acknowledgements and proofs. Drops messages for partitions that were
+    /// never opened on this stream: they belong to an earlier stream.
     List<FollowRequest> encode(List<ToLeader> messages) {
         var encoded = new ArrayList<FollowRequest>();
         var acks = new ArrayList<FollowAck>();
@@ -121,7 +122,7 @@ final class FollowRequests {
         return encoded.build();
     }
 
-    /// @throws Malformed if it cannot be what a follower says at this place
+    /// @throws Malformed if the request is invalid at this point of the stream
     List<ToLeader> decode(FollowRequest request) throws Malformed {
         return switch (request.getRequestCase()) {
             case OPEN -> List.of(open(request.getOpen()));

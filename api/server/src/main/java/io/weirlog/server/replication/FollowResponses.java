@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What a leader's broker says, as protobuf with the batches beside it.
+/// Encodes and decodes a leader's messages as protobuf, with record batches as a separate payload.
 final class FollowResponses {
     private static final Framed<FollowResponse> HEARTBEAT = Framed.of(FollowResponse.newBuilder()
             .setHeartbeat(FollowHeartbeat.getDefaultInstance())
@@ -42,8 +42,8 @@ final class FollowResponses {
         this.aliases = aliases;
     }
 
-    /// Moves and probes that follow one another travel together. What concerns a partition that was not opened on
-    /// this stream is left out: it belongs to a stream before.
+    /// Encodes the messages, batching consecutive moves and probes. Drops control messages for partitions that were not
+    /// opened on this stream: they belong to an earlier stream.
     List<Framed<FollowResponse>> encode(List<ToFollower> messages) {
         var encoded = new ArrayList<Framed<FollowResponse>>(messages.size());
         var moves = new ArrayList<FollowMove>();
@@ -172,7 +172,7 @@ final class FollowResponses {
 
     /// Empty for a heartbeat.
     ///
-    /// @throws Malformed if it cannot be what a leader says; the payload is the caller's then
+    /// @throws Malformed if the response is invalid; the caller must then release the payload
     List<FromLeader> decode(Framed<FollowResponse> framed) throws Malformed {
         var response = framed.message();
         return switch (response.getResponseCase()) {
@@ -184,7 +184,7 @@ final class FollowResponses {
                         new LeaderMessage.Accepted(
                                 FollowRequests.session(said.getSession()),
                                 progress,
-                                // A leader of version 0.1.0 may have dropped any that were committed.
+                                // A leader of version 0.1.0 may have dropped any committed tombstone.
                                 said.hasDroppedDeletesEnd()
                                         ? FollowRequests.offset(said.getDroppedDeletesEnd())
                                         : progress.highWatermark(),
@@ -279,7 +279,7 @@ final class FollowResponses {
                 FollowRequests.offset(progress.getHighWatermark()), FollowRequests.offset(progress.getLogStart()));
     }
 
-    /// What a newer leader may say in words of its own counts as a refusal like any other.
+    /// Treats an unknown reason from a newer leader as an ordinary refusal.
     private static LeaderMessage.Reason reason(FollowRefusal refusal) {
         return switch (refusal) {
             case FOLLOW_REFUSAL_NOT_LEADER -> LeaderMessage.Reason.NOT_LEADER;

@@ -19,7 +19,7 @@ final class FollowerFrames implements FrameChannel.Peer, FollowerSession.Line {
     /// Acknowledgements of [FollowRequests#TOGETHER_MAX] partitions take a fraction of it.
     private static final int REQUEST_BYTES_MAX = 1 << 20;
 
-    /// Anybody may open a connection, and say that it is a follower's.
+    /// The first frame has a small limit, because anybody can connect and claim to be a follower.
     private static final int INITIAL_BYTES_MAX = 4 << 10;
 
     private static final int INITIAL_SECONDS_MAX = 10;
@@ -46,7 +46,7 @@ final class FollowerFrames implements FrameChannel.Peer, FollowerSession.Line {
                         TimeUnit.SECONDS);
     }
 
-    /// For a broker that is starting or stopping: the follower's is to come again.
+    /// Rejects a connection while this broker is starting or stopping. The follower will reconnect.
     static void turnAway(Channel connection, Object read) {
         ReferenceCountUtil.release(read);
         var frames = new FrameChannel(new FrameChannel.Peer() {
@@ -57,12 +57,12 @@ final class FollowerFrames implements FrameChannel.Peer, FollowerSession.Line {
 
             @Override
             public void nonsense(String what) {
-                // It is turned away whatever it says.
+                // The connection is being rejected anyway.
             }
 
             @Override
             public void ended(String why) {
-                // Nobody has taken notice of it.
+                // No session exists, so there is nothing to clean up.
             }
         });
         frames.use(connection, INITIAL_BYTES_MAX);

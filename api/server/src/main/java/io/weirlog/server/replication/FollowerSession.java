@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's end of the stream to one follower's broker, whatever carries it ([Line]).
+/// The leader's end of the stream to one follower broker, independent of the transport ([Line]).
 ///
-/// What comes in is told by one thread at a time.
+/// Inbound events must be delivered by one thread at a time.
 final class FollowerSession implements Outbound<ToFollower> {
 
     private final Admission admission;
@@ -31,19 +31,19 @@ final class FollowerSession implements Outbound<ToFollower> {
     private @Nullable FollowerStream stream;
     private volatile boolean ended;
 
-    /// Carries what this end says. Calls come one at a time; none comes after the stream has ended.
+    /// The outbound transport. It is never called concurrently, or after the stream has ended.
     interface Line {
-        /// Closes the messages, whether they can still be sent or not.
+        /// Sends the messages, and closes them even if they cannot be sent.
         void send(List<Framed<FollowResponse>> messages);
 
-        /// Ends the stream for a mistake of the follower's broker.
+        /// Ends the stream with an error that the follower caused.
         void refuse(Problem problem);
 
-        /// Ends the stream, to which the follower's broker may open a successor.
+        /// Ends the stream. The follower may open a new one.
         void close(String why);
     }
 
-    /// Lets the brokers of the cluster in.
+    /// Checks that a new stream comes from a broker of this cluster.
     ///
     /// @param isRegistered whether the metadata know a broker of that id
     record Admission(
@@ -82,7 +82,7 @@ final class FollowerSession implements Outbound<ToFollower> {
         this.responses = new FollowResponses(aliases);
     }
 
-    /// Whether the other end is a follower's broker.
+    /// Whether the peer has passed the admission check.
     boolean isAccepted() {
         return stream != null;
     }
@@ -110,7 +110,7 @@ final class FollowerSession implements Outbound<ToFollower> {
         }
     }
 
-    /// The follower's broker has sent what cannot be.
+    /// Records an invalid message from the follower and ends the stream.
     void nonsense(String what) {
         var sender = stream == null ? "an unnamed sender" : "broker " + stream.follower();
         admission.stats().refuse(BadInput.MESSAGE, "a message from " + sender + ": " + what);
@@ -124,7 +124,7 @@ final class FollowerSession implements Outbound<ToFollower> {
         }
     }
 
-    /// The stream has ended, whoever ended it.
+    /// Handles the end of the stream, whichever side ended it.
     void ended() {
         ended = true;
         if (stream != null) {
@@ -132,7 +132,7 @@ final class FollowerSession implements Outbound<ToFollower> {
         }
     }
 
-    /// Locked against an ending that comes from the other direction.
+    /// Synchronized because the inbound side may end the stream concurrently.
     @Override
     public synchronized void send(List<ToFollower> messages) {
         var encoded = responses.encode(messages);

@@ -37,10 +37,10 @@ import org.slf4j.LoggerFactory;
 /// kind 1   why the stream ends (UTF-8); nothing comes after it
 /// ```
 ///
-/// The follower's first frame is a short one. So a connection begins with a zero, which neither TLS nor HTTP does:
-/// that is how a port tells them apart. With TLS the handshake names the protocol.
+/// The follower's first frame is short, so the connection's first byte is zero. TLS and HTTP never start with zero,
+/// which lets the port distinguish them. With TLS the handshake names the protocol.
 final class FrameChannel extends ChannelInboundHandlerAdapter {
-    /// What a connection of this kind begins with.
+    /// The first byte of every framed connection.
     static final byte FIRST_BYTE = 0;
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameChannel.class);
@@ -48,8 +48,8 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
     private static final int HEAD_BYTES = LENGTH_BYTES + 1;
     private static final byte MESSAGE = 0;
     private static final byte FAREWELL = 1;
-    /// A broker that takes nothing any more must not fill the memory of this one. Several frames may be on their
-    /// way, however large.
+    /// Limits unsent bytes, so that a peer that stops reading cannot exhaust this broker's memory. The limit grows so
+    /// that several frames always fit, however large they are.
     private static final int UNTAKEN_BYTES_MAX = 64 << 20;
 
     private static final int UNTAKEN_FRAMES = 4;
@@ -58,7 +58,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
     private static final int CLOSE_MILLIS_MAX = 1_000;
 
     private final Peer peer;
-    /// Encoded frames, in order. Whoever puts some in sees that the connection's thread writes them.
+    /// Encoded frames in sending order. After adding frames, the caller must have the connection's thread write them.
     private final Queue<ByteBuf> outgoing = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean writing = new AtomicBoolean();
@@ -72,15 +72,15 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
     private boolean closesAfterwards;
     private String farewell = "the connection was closed";
 
-    /// Told by the connection's thread.
+    /// Receives the connection's events on the connection's thread.
     interface Peer {
-        /// A message has come, which is to be released. Whoever could read it calls [FrameChannel#understood].
+        /// Handles a message and must release it. Calls [FrameChannel#understood] to report that it could be decoded.
         void received(ByteBuf message);
 
-        /// What has come is no frame. The connection is about to end.
+        /// Reports an invalid frame. The connection is about to close.
         void nonsense(String what);
 
-        /// The last call.
+        /// Reports the end of the connection. No callback follows.
         void ended(String why);
     }
 
@@ -95,7 +95,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         limit(frameBytesMax);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(UNTAKEN_BYTES_MAX / 2, UNTAKEN_BYTES_MAX));
-        // A machine that has vanished closes nothing. Only this transport knows the option.
+        // A crashed host does not close its connections. Only the epoll transport supports this option.
         channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, UNTAKEN_MILLIS_MAX);
         var decoder = new FrameDecoder(() -> 1 + this.frameBytesMax);
         var tls = channel.pipeline().get(SslHandler.class);
@@ -106,7 +106,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
             // A close must not wait for a broker that has stopped reading. Zero would mean no limit.
             tls.setCloseNotifyFlushTimeoutMillis(1);
         }
-        // The answers to frames that came together go together: each write wakes the other broker.
+        // Flush the replies to frames of one read together, because each write wakes the other broker.
         channel.pipeline().addLast(new Turns(), new FlushConsolidationHandler(), decoder, this);
     }
 
@@ -115,7 +115,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         frameBytesMax = newFrameBytesMax;
     }
 
-    /// Lets the thread that reads do what the messages ask for.
+    /// Lets the reading thread run the work that the messages trigger.
     private static final class Turns extends ChannelInboundHandlerAdapter {
         /// After a longer turn the answers go at once: each further read may wait for the disk again.
         private static final long QUICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
@@ -130,9 +130,9 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // Out, by any thread.
+    // The sending methods below may be called from any thread.
 
-    /// An empty frame for a message of that size, whose content is to be written behind what is in it.
+    /// Allocates a frame for a message of that size and writes its header. The caller appends the content.
     static ByteBuf frame(int messageBytes) {
         return frame(PooledByteBufAllocator.DEFAULT, MESSAGE, messageBytes);
     }
@@ -143,12 +143,12 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
                 .writeByte(kind);
     }
 
-    /// Sends a frame; drops it if the connection has ended.
+    /// Queues a frame for the next flush, which drops it if the connection has ended.
     void send(ByteBuf frame) {
         outgoing.add(frame);
     }
 
-    /// Sees that what was given to [#send] goes out.
+    /// Has the connection's thread write the frames queued by [#send].
     void flush() {
         var open = connection;
         if (ended) {
@@ -168,7 +168,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Sends what was given to [#send] before, then says why there is no more and closes the connection.
+    /// Writes the frames queued by [#send] and a last frame with the reason, then closes the connection.
     void close(String why) {
         var text = ByteBufUtil.writeUtf8(PooledByteBufAllocator.DEFAULT, why);
         outgoing.add(frame(PooledByteBufAllocator.DEFAULT, FAREWELL, text.readableBytes())
@@ -188,12 +188,12 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         return connection != null && !answered && !cancelled;
     }
 
-    /// The other end has said something that makes sense.
+    /// Records that the peer has sent a valid message.
     void understood() {
         answered = true;
     }
 
-    /// Closes the connection without a word.
+    /// Closes the connection without sending a reason, and drops queued frames.
     void cancel() {
         cancelled = true;
         ended = true;
@@ -229,8 +229,8 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
             open.flush();
         }
         if (closesAfterwards) {
-            // The other end closes once it has read why. Closed before, with something unread, this end would be
-            // reset, and the reason lost.
+            // The peer closes after reading the reason. Closing here first, with unread input, would reset the
+            // connection and lose the reason.
             Runnable close = () -> {
                 var _ = open.close();
             };
@@ -309,7 +309,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Errors of the connection, and of what has come over it.
+    /// Handles I/O errors and malformed input.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable caught) {
         var failure = caught.getCause() instanceof SSLException refused ? refused : caught;
@@ -334,7 +334,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         context.fireChannelInactive();
     }
 
-    /// The connection has ended, or could not be had.
+    /// Reports once that the connection has closed or could not be established.
     void end(String why) {
         ended = true;
         dropAll();

@@ -10,27 +10,27 @@ import io.weirlog.server.network.FrameMemory;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts what comes over a connection into frames: the length of the rest (4 bytes), then that.
+/// Splits inbound bytes into frames, each of which has a 4-byte length prefix.
 ///
-/// A frame that comes in one piece stays where the network has put it. Any other gets memory of its own size, and the
-/// network reads right into that ([#memory]): so a large batch is not copied between the socket and the log.
+/// A frame that arrives in one piece stays in the network buffer. Any other frame gets a buffer of its exact size, and
+/// the socket reads directly into it ([#memory]). So a large batch is not copied between the socket and the log.
 final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private final IntSupplier frameBytesMax;
-    /// What has come of a length.
+    /// The part of the length prefix read so far.
     private long length;
 
     private int lengthBytes;
-    /// What has come of a frame, in memory for all of it.
+    /// The partly received frame, in a buffer of its full size.
     private @Nullable ByteBuf frame;
 
     private boolean failed;
 
-    /// @param frameBytesMax the longest rest that a frame may have; asked for each
+    /// @param frameBytesMax the maximum frame length, without the prefix; queried for each frame
     FrameDecoder(IntSupplier frameBytesMax) {
         this.frameBytesMax = frameBytesMax;
     }
 
-    /// What the network is to read into; to be set before its first read.
+    /// Returns the allocator of receive buffers. It must be installed before the first read.
     ///
     /// @param usual for all but large frames
     RecvByteBufAllocator memory(RecvByteBufAllocator usual) {
@@ -58,7 +58,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Two buffers are equal if their bytes are.
+    /// Compares by identity, because buffer equality compares contents.
     @SuppressWarnings("ReferenceEquality")
     private boolean isFrame(ByteBuf bytes) {
         return bytes == frame;

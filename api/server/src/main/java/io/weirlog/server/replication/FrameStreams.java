@@ -37,13 +37,13 @@ final class FrameStreams {
 
     /// Opens a stream to the broker at that address.
     ///
-    /// @param initial what this end says first
-    /// @param misunderstood run if the other end is there and does not speak in frames
+    /// @param initial the first message to send
+    /// @param misunderstood runs if the peer accepts the connection but does not support frames
     Outbound<ToLeader> connect(
             Endpoint address, FollowRequest initial, ReplicaTransport.Listener listener, Runnable misunderstood) {
         var stream = new Stream(listener, misunderstood);
         stream.send(List.of(initial));
-        // Looking up a name may wait for another machine.
+        // A DNS lookup may block.
         Thread.startVirtualThread(() -> connect(address, stream));
         return stream.session;
     }

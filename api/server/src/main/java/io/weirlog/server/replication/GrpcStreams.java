@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Streams to leaders' brokers as gRPC calls: over TLS, and to brokers that know no other kind. Each stream has a
-/// connection of its own, which ends with it:
+/// Opens streams to leaders as gRPC calls, where framed streams cannot be used. Each stream has its own connection,
+/// which closes with it, for two reasons:
 ///
 /// - Records on their way to one leader's followers must not hold up heartbeats.
 /// - A leader whose machine vanished does not close its connection, and TCP keeps that for up to a quarter of an
@@ -46,7 +46,7 @@ final class GrpcStreams implements AutoCloseable {
 
     /// Opens a stream to the broker at that address.
     ///
-    /// @param initial what this end says first
+    /// @param initial the first message to send
     Outbound<ToLeader> connect(Endpoint address, FollowRequest initial, ReplicaTransport.Listener listener) {
         var channel = open(address);
         channels.add(channel);
@@ -62,7 +62,7 @@ final class GrpcStreams implements AutoCloseable {
     private ManagedChannel open(Endpoint address) {
         return tls.channel(address)
                 .userAgent("weirlog-replica")
-                // What comes is only handed on.
+                // The callbacks only pass messages on.
                 .directExecutor()
                 .maxInboundMessageSize(messageBytesMax)
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)

@@ -10,9 +10,9 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The follower's end of the stream to one leader's broker, whatever carries it ([Line]).
+/// The follower's end of the stream to one leader broker, independent of the transport ([Line]).
 ///
-/// What comes in is told by one thread at a time.
+/// Inbound events must be delivered by one thread at a time.
 final class LeaderSession implements Outbound<ToLeader> {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSession.class);
 
@@ -22,7 +22,7 @@ final class LeaderSession implements Outbound<ToLeader> {
     private final FollowResponses responses;
     private volatile boolean ended;
 
-    /// Carries what this end says. Calls come one at a time; none comes after the stream has ended.
+    /// The outbound transport. It is never called concurrently, or after the stream has ended.
     interface Line {
         void send(List<FollowRequest> messages);
 
@@ -52,7 +52,7 @@ final class LeaderSession implements Outbound<ToLeader> {
         }
     }
 
-    /// Takes the message over.
+    /// Decodes and delivers the response, taking ownership of its payload.
     void received(Framed<FollowResponse> response) {
         try {
             var decoded = responses.decode(response);
@@ -66,14 +66,14 @@ final class LeaderSession implements Outbound<ToLeader> {
         }
     }
 
-    /// The leader's broker has sent what cannot be.
+    /// Logs an invalid message from the leader and ends the stream.
     void nonsense(String what) {
         LOG.warn("a leader sent an invalid message: {}", what);
         close("nonsense: " + what);
         listener.ended("the leader sent an invalid message: " + what);
     }
 
-    /// The stream has ended, whoever ended it.
+    /// Handles the end of the stream, whichever side ended it.
     void ended(String why) {
         ended = true;
         listener.ended(why);

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Brings an operator's consent to skip lost offsets to all replicas of a partition.
 public record LostOffsets(NodeIdentity identity, ReplicaManager partitions, BrokerFanOut fanOut) {
-    /// Returns what each replica that answered gives up; see [ReplicaRepairs#skipLost].
+    /// Returns the offset ranges that each responding replica skips; see [ReplicaRepairs#skipLost].
     public CompletableFuture<SortedMap<BrokerId, List<OffsetRange>>> skip(
             MetadataImage image, TopicPartition id, OffsetRange within) {
         var replicas = image.partition(id).map(PartitionImage::replicas).orElseGet(List::of);

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /// Records the data directories of a broker's replicas in the metadata.
 ///
 /// @param epoch of the broker's registration
-/// @param directoryIds by the paths under which the partitions know the directories
+/// @param directoryIds the directory ids, keyed by the path that holds their partitions
 /// @param image returns the newest metadata that this node has
 public record MetadataDirectories(
         BrokerId self,

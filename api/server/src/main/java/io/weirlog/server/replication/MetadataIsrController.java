@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts what this broker's leaders want of their in-sync sets to the metadata, many in one command.
+/// Proposes the in-sync set changes of this broker's leaders to the controller, many in one command.
 ///
-/// A command whose outcome is unknown is put again as it is, under the same request id, until it is answered: so no
-/// copy of it can still be applied when its leaders believe that it was refused (R9).
+/// A command with an unknown outcome is retried unchanged, with the same request id, until it gets a reply. So no copy
+/// of it can be applied after its leaders have concluded that it was rejected (R9).
 public final class MetadataIsrController implements IsrController, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataIsrController.class);
     private static final long RETRY_MILLIS = 100;
@@ -37,7 +37,7 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
     private final MetadataClient metadata;
     /// Runs tasks after a pause.
     private final Executor later;
-    /// Of this broker's registration.
+    /// The broker epoch; empty until the broker has registered.
     private volatile Optional<BrokerEpoch> epoch = Optional.empty();
 
     private volatile boolean closed;
@@ -53,7 +53,7 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
         this.later = later;
     }
 
-    /// The broker is registered: from now on its leaders may ask.
+    /// Sets the broker epoch. Until then all changes of in-sync sets are refused.
     public void registered(BrokerEpoch registered) {
         epoch = Optional.of(registered);
     }
@@ -86,8 +86,8 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
                         isCertainlyNotApplied(failure) ? CompletableFuture.failedFuture(failure) : again(command));
     }
 
-    /// From now on nobody can say of one attempt alone what came of the command: only an answer ends this, or the
-    /// node's end.
+    /// Retries until a reply arrives or the node stops. Once one attempt had an unknown outcome, a later failure no
+    /// longer proves that the command was not applied.
     private CompletableFuture<MetadataReply> again(MetadataCommand command) {
         if (closed) {
             return CompletableFuture.failedFuture(new IllegalStateException("the broker stops"));

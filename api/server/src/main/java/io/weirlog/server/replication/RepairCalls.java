@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// Fetches batches for repairs from other brokers. It has connections of its own, so that batches delay no heartbeat.
 public final class RepairCalls implements AutoCloseable {
     private static final long ANSWER_SECONDS_MAX = 10;
-    /// An answer ends with the batch that fills a mebibyte.
+    /// A response ends with the batch that brings it to 1 MiB.
     private static final int BYTES_BEFORE_LAST_BATCH = 1 << 20;
 
     private final NodeIdentity identity;

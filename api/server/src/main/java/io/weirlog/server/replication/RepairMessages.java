@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/// The requests and answers of repairs, as they are sent.
+/// Converts repair requests and responses to and from protobuf.
 public final class RepairMessages {
     private RepairMessages() {}
 

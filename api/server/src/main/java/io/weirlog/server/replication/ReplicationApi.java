@@ -49,9 +49,9 @@ public final class ReplicationApi {
         return new Call((ServerCallStreamObserver<Framed<FollowResponse>>) responses);
     }
 
-    /// Takes over a connection whose follower speaks in frames. To be called on its thread.
+    /// Takes over a follower's framed connection. Must be called on the connection's thread.
     ///
-    /// @param read what has come over it already
+    /// @param read the bytes already read from the connection
     public void follow(Channel connection, Object read) {
         if (threads.areClosing()) {
             FollowerFrames.turnAway(connection, read);
@@ -60,7 +60,7 @@ public final class ReplicationApi {
         }
     }
 
-    /// Connections in frames to a node that has no such API yet.
+    /// Returns the dispatcher of framed connections. It rejects them until the node serves this API.
     public static RawStreams streams() {
         return new RawStreams(FrameChannel.FIRST_BYTE, FollowerFrames::turnAway);
     }

@@ -19,15 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The network threads of streams in frames. Those that this broker follows over have threads of their own.
+/// The network threads of framed streams. The leader side and the follower side have separate threads.
 ///
-/// They write to logs too, which a busy disk may hold up for a moment: so they carry neither the broker's
-/// heartbeats to its controller nor metadata. To follow takes longest: after a change of leaders many logs are cut,
-/// with several syncs each. Meanwhile the followers of this broker must still be heard, and hear from it.
+/// These threads also write to logs and may block on a busy disk, so they carry neither controller heartbeats nor
+/// metadata. The follower side blocks longest: after a leader change it truncates many logs, with several syncs each.
+/// Meanwhile the leader side must keep exchanging messages with this broker's followers.
 ///
-/// Few threads are enough, and what one of them does for one stream it need not tell another thread for the next: a
-/// small broker has only one for all its followers, which sends a batch to them after a single wake-up. Where a
-/// follower is far behind, its log is read by other threads.
+/// Few threads suffice, and sharing one avoids handoffs: a small broker sends a batch to all its followers after a
+/// single wake-up. Other threads read the log for a follower that is far behind.
 public final class StreamThreads implements AutoCloseable {
     private static final int END_SECONDS_MAX = 2;
     private static final int SMALL_PROCESSORS_MAX = 4;
@@ -47,12 +46,12 @@ public final class StreamThreads implements AutoCloseable {
         return processors <= SMALL_PROCESSORS_MAX ? 1 : processors / 2;
     }
 
-    /// For the streams of this broker's followers.
+    /// Returns the threads of the streams on which this broker is the leader.
     EventLoopGroup group() {
         return threads;
     }
 
-    /// For the streams that this broker follows over.
+    /// Returns the threads of the streams on which this broker is the follower.
     EventLoopGroup following() {
         return following;
     }
@@ -70,7 +69,7 @@ public final class StreamThreads implements AutoCloseable {
         };
     }
 
-    /// False if it is none of these threads that asks.
+    /// Schedules the task on the current thread. Returns false if that thread is not in the group.
     private static boolean schedule(EventLoopGroup group, Runnable task, long delayMillis) {
         for (var thread : group) {
             if (thread.inEventLoop()) {
@@ -85,9 +84,9 @@ public final class StreamThreads implements AutoCloseable {
         return threads.isShuttingDown();
     }
 
-    /// Takes a follower's connection over from the threads that it belongs to.
+    /// Moves a follower's connection from its current event loop to one of the leader-side threads.
     ///
-    /// @param read what has come over it already
+    /// @param read the bytes already read from the connection
     /// @param begin puts handlers into its pipeline, on its new thread
     void adopt(Channel connection, Object read, Runnable begin) {
         var waiting = new Waiting();
@@ -105,7 +104,7 @@ public final class StreamThreads implements AutoCloseable {
                 }));
     }
 
-    /// Keeps what comes while a connection has no thread that knows what to do with it.
+    /// Buffers inbound data while a connection moves between threads.
     private static final class Waiting extends ChannelInboundHandlerAdapter {
         private final List<Object> read = new ArrayList<>();
         private boolean given;
@@ -119,10 +118,10 @@ public final class StreamThreads implements AutoCloseable {
             read.add(message);
         }
 
-        /// The handlers that have come behind this one get what has been read, and all that comes.
+        /// Removes this handler and replays the buffered data to the handlers after it.
         void giveTo(ChannelPipeline pipeline) {
             given = true;
-            // What has been read is decrypted already, so it must not pass the pipeline from its beginning.
+            // The buffered data is already decrypted, so it must not enter at the head of the pipeline.
             var context = pipeline.context(this);
             pipeline.remove(this);
             read.forEach(context::fireChannelRead);
@@ -139,7 +138,7 @@ public final class StreamThreads implements AutoCloseable {
 
     @Override
     public void close() {
-        // One of them may be held by a disk.
+        // The wait is bounded because a thread may be blocked on a disk.
         var ends = List.of(
                 following.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS),
                 threads.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS));

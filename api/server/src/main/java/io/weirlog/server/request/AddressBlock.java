@@ -5,10 +5,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/// What counts as one address where clients are counted by theirs.
+/// Groups IP addresses for per-address limits.
 ///
-/// A single IPv4 address is one. Of IPv6 it is all that begin with the same 64 bits: whoever has one of them usually
-/// has the whole block (RFC 6177), and would be at another address with every connection.
+/// Each IPv4 address is its own block. IPv6 addresses are grouped by their first 64 bits, because a client usually owns
+/// the whole block (RFC 6177) and could use a new address for each connection.
 public final class AddressBlock {
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
@@ -16,9 +16,9 @@ public final class AddressBlock {
 
     private AddressBlock() {}
 
-    /// The first address of the block that this one is of, without a scope: that of `fe80::1%eth0` is `fe80::`.
-    /// An IPv4 address, also one that is written as IPv6 (`::ffff:10.0.0.1`, RFC 4291 section 2.5.5.2), is its own
-    /// block. `::1` is of `::`, where there is nobody else.
+    /// Returns the first address of the block, without a scope: `fe80::1%eth0` gives `fe80::`. An IPv4 address is its
+    /// own block, even if mapped to IPv6 (`::ffff:10.0.0.1`, RFC 4291 section 2.5.5.2). `::1` gives `::`, a block that
+    /// no other host shares.
     public static InetAddress of(InetAddress address) {
         if (!(address instanceof Inet6Address)) {
             return address;

@@ -11,10 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// process, are not counted. Thread-safe.
 public final class AddressShares {
     private volatile long shareMax;
-    /// By the block; nothing for one that holds nothing.
+    /// The amount held by each address block. Blocks that hold nothing have no entry.
     private final Map<InetAddress, Long> held = new ConcurrentHashMap<>();
 
-    /// @param shareMax of one address at the same time
+    /// @param shareMax the most that one address may hold at a time
     public AddressShares(long shareMax) {
         this.shareMax = shareMax;
     }
@@ -24,7 +24,7 @@ public final class AddressShares {
         shareMax = amount;
     }
 
-    /// Takes `amount` or, if that is more than is left of the address's share, nothing.
+    /// Takes `amount` if it fits into the address's remaining share. Otherwise takes nothing and returns false.
     public boolean tryTake(Optional<ClientIdentity> client, long amount) {
         var address = address(client);
         return address.isEmpty() || amount == 0 || tryTake(address.get(), amount);

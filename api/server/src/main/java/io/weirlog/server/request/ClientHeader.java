@@ -12,8 +12,8 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.Set;
 
-/// The header in which a call says for whom it is made, where a broker makes it on a client's behalf. Only calls from
-/// this process and from other nodes are believed.
+/// The header that identifies the client on whose behalf a broker makes a call. It is trusted only on calls from this
+/// process or from other nodes.
 final class ClientHeader implements Metadata.BinaryMarshaller<Optional<ClientIdentity>> {
     private static final Metadata.Key<Optional<ClientIdentity>> KEY =
             Metadata.Key.of("weirlog-client-bin", new ClientHeader());
@@ -25,7 +25,7 @@ final class ClientHeader implements Metadata.BinaryMarshaller<Optional<ClientIde
         headers.put(KEY, Optional.of(client));
     }
 
-    /// Empty if it is not there, or makes no sense.
+    /// Returns empty if the header is missing or malformed.
     static Optional<ClientIdentity> read(Metadata headers) {
         var found = headers.get(KEY);
         return found == null ? Optional.empty() : found;

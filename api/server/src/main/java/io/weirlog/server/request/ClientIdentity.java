@@ -10,28 +10,27 @@ import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/// For whom the broker works, as far as it knows. The same whichever protocol the client speaks, and whichever broker
-/// it is connected to.
+/// The identity of a client, independent of its protocol and of the broker that it is connected to.
 ///
-/// @param clientId what the client calls itself: for people and for quotas, and proved by nothing; may be empty
+/// @param clientId the client's self-chosen, unverified name, used for display and quotas; may be empty
 /// @param address where its connection comes from; empty for a caller within the process
 /// @param listener the name of the listener that it came to, as in the broker's registration; empty for a node, or a
 ///     caller within the process
 public record ClientIdentity(Principal principal, String clientId, Optional<SocketAddress> address, String listener) {
-    /// Both travel in a header, which has room for so much.
+    /// The subject and the client id are limited so that both fit into a header.
     static final int SUBJECT_CHARS_MAX = 1_000;
 
     static final int CLIENT_ID_CHARS_MAX = 250;
 
-    /// Who the client has proved to be.
+    /// The client's authenticated identity.
     public sealed interface Principal {
-        /// It has proved nothing.
+        /// An unauthenticated client.
         record Anonymous() implements Principal {}
 
         /// @param subject of the certificate that TLS has verified (RFC 2253)
         record Certificate(String subject) implements Principal {}
 
-        /// Proved by a password, a token, or a certificate that stands for a user.
+        /// A user authenticated by a password, a token, or a certificate that maps to a user.
         ///
         /// @param claimedRoles the role names in the login's token, at most [#CLAIMED_ROLES_MAX]. A name that
         ///     is no role of the cluster has no effect.
@@ -59,18 +58,18 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         }
     }
 
-    /// As rules and quotas name those who have proved nothing, like Kafka's.
+    /// The name of unauthenticated clients in access rules and quotas, as in Kafka.
     public static final String ANONYMOUS = "ANONYMOUS";
 
     /// The listener of clients that use TLS at the HTTP port.
     public static final String HTTPS = "https";
 
-    /// What is known of a connection before anything is read of it.
+    /// Returns the anonymous identity of a new connection.
     public static ClientIdentity at(String listener, Optional<SocketAddress> address) {
         return new ClientIdentity(new Principal.Anonymous(), "", address, listener);
     }
 
-    /// The same client after its TLS handshake.
+    /// Returns this identity with the subject of the session's client certificate, if there is one.
     public ClientIdentity provedBy(SSLSession session) {
         try {
             return session.getPeerCertificates()[0] instanceof X509Certificate certificate
@@ -81,29 +80,29 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         }
     }
 
-    /// A certificate without a subject proves no name, and one whose subject is too long could not be passed on.
+    /// Ignores an empty subject, which names nobody, and a subject that is too long to be forwarded.
     ClientIdentity withSubject(String subject) {
         return subject.isEmpty() || subject.length() > SUBJECT_CHARS_MAX
                 ? this
                 : new ClientIdentity(new Principal.Certificate(subject), clientId, address, listener);
     }
 
-    /// The same client, which has proved to be that user.
+    /// Returns this identity, authenticated as `user`.
     public ClientIdentity provedToBe(Principal.User user) {
         return new ClientIdentity(user, clientId, address, listener);
     }
 
-    /// The same client, which another broker has authenticated and authorized as that user.
+    /// Returns this identity as a user that another broker has authenticated and authorized.
     public ClientIdentity provedToBe(String user) {
         return provedToBe(new Principal.User(user, LoginMethod.FORWARDED));
     }
 
-    /// The same client, as if it had proved nothing.
+    /// Returns this identity with the anonymous principal.
     public ClientIdentity unproved() {
         return new ClientIdentity(new Principal.Anonymous(), clientId, address, listener);
     }
 
-    /// By which rules and quotas know it.
+    /// Returns the name that access rules and quotas match.
     public String principalName() {
         return switch (principal) {
             case Principal.Anonymous() -> ANONYMOUS;
@@ -122,12 +121,13 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         return principal instanceof Principal.User user ? user.claimedRoles() : Set.of();
     }
 
-    /// The same client, as other nodes get it. They authorize nothing, and claims could exceed the size of a header.
+    /// Returns the identity to forward, without claims: other nodes do not authorize it again, and claims could exceed
+    /// the header size.
     ClientIdentity forwarded() {
         return principal instanceof Principal.User user ? provedToBe(user.name()) : this;
     }
 
-    /// The same client, which calls itself so. What is too long for a name is cut.
+    /// Returns this identity with a new client id, truncated if too long. An empty id is ignored.
     public ClientIdentity named(String newClientId) {
         if (newClientId.equals(clientId)) {
             return this; // As with almost all requests of a connection.
@@ -153,7 +153,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
                 .orElse("this process");
     }
 
-    /// The address alone.
+    /// Returns the client's IP address without the port.
     public String peerHost() {
         return address.map(known -> known instanceof InetSocketAddress socket && !socket.isUnresolved()
                         ? socket.getAddress().getHostAddress()

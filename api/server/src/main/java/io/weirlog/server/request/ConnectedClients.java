@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
-/// Who is connected to this broker, with every protocol. Thread-safe.
+/// Tracks this broker's client connections, for all protocols. Thread-safe.
 public final class ConnectedClients {
     /// Bounds what a gateway's connection remembers of the users that have called over it.
     private static final int USERS_PER_CONNECTION_MAX = 1_000;
@@ -23,7 +23,7 @@ public final class ConnectedClients {
         private final Instant since = Instant.now();
         private final AtomicReference<ClientIdentity> client;
         private final boolean encrypted;
-        /// By user: the actions that give back this connection's places in their quotas.
+        /// The actions that release this connection's slot in each user's connection quota, by user.
         private final Map<String, Runnable> places = new ConcurrentHashMap<>(2);
 
         private boolean left;
@@ -33,8 +33,8 @@ public final class ConnectedClients {
             this.client = new AtomicReference<>(client);
         }
 
-        /// The client has said or proved more of itself. Each call begins with what the connection alone proves: what
-        /// an earlier one has proved counts for more.
+        /// Updates the connection's identity without downgrading its principal. Each call starts with only the
+        /// connection's own authentication, which must not replace the login of an earlier call.
         public void known(ClientIdentity better) {
             client.updateAndGet(known -> proof(better) < proof(known) ? known.named(better.clientId()) : better);
         }
@@ -58,7 +58,7 @@ public final class ConnectedClients {
         }
     }
 
-    /// The connections that look the same to people.
+    /// Connections with the same listener, host, client id, principal and encryption.
     ///
     /// @param since when the oldest of them was opened
     public record Group(
@@ -76,9 +76,9 @@ public final class ConnectedClients {
         return connection;
     }
 
-    /// By listener, client id and host.
+    /// Returns the groups of connections, sorted by listener, client id and host.
     ///
-    /// @param max the groups beyond it are left out
+    /// @param max the maximum number of groups to return
     public List<Group> groups(int max) {
         return connections.stream()
                 .map(ConnectedClients::single)

@@ -1,8 +1,8 @@
 package io.weirlog.server.request;
 
-/// Counts what one request holds of a bounded memory. Thread-safe.
+/// Accounts for one request's use of a memory limit. Thread-safe.
 @FunctionalInterface
 public interface MemoryBudget {
-    /// Counts so many bytes more, or fewer. Returns false, and counts nothing, if there is no room.
+    /// Reserves bytes, or releases them if negative. Returns false and changes nothing if there is no room.
     boolean add(long bytes);
 }

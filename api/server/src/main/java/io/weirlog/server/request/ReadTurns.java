@@ -6,7 +6,7 @@ import java.util.List;
 /// Charges the answer of one fetch, whose size is known only after it was read. An answer that has to wait is dropped,
 /// so that it holds no memory, and is read again at its turn. Used by one thread at a time.
 public final class ReadTurns {
-    /// An answer that has grown by less than this part does not queue again.
+    /// A response that has grown by at most the paid bytes divided by this number does not queue again.
     private static final int GROWTH_DIVISOR = 8;
 
     private final Throttle throttle;
@@ -18,7 +18,7 @@ public final class ReadTurns {
         this.client = client;
     }
 
-    /// Returns the most that the next read should find: a second's worth at first, later what was paid.
+    /// Returns the byte limit of the next read: one second's quota at first, later at most the bytes already charged.
     public long bytesMax() {
         var atOnce = throttle.atOnce(client, QuotaKey.BYTES_READ_PER_SECOND);
         return paidBytes == 0 ? atOnce : Math.min(paidBytes, atOnce);

@@ -4,8 +4,8 @@ import io.weirlog.server.config.NodeConfig;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds what requests hold together, over the whole node and for the clients at each address: one client whose
-/// appends are never answered, or whose requests never end, leaves room for the others.
+/// Limits the memory that requests hold, for the whole node and for each client address. A client whose appends are
+/// never answered, or whose requests never end, therefore leaves room for others.
 public final class RequestMemory {
     private final long bytesMax;
     private final long bytesPerAddressMax;
@@ -13,15 +13,15 @@ public final class RequestMemory {
     private final Optional<AddressShares> shares;
     private final AtomicLong bytesInUse = new AtomicLong();
 
-    /// What became of a request for memory.
+    /// The result of an attempt to reserve memory.
     public enum Room {
         TAKEN,
-        /// The node has not that much left.
+        /// The node's limit would be exceeded.
         NODE_FULL,
-        /// The node may have it, but not for this address.
+        /// The limit of the client's address would be exceeded.
         ADDRESS_FULL;
 
-        /// Returns the limit that was reached, as clients are told.
+        /// Returns the exceeded limit in the wording of error messages; empty on success.
         public Optional<String> limit() {
             return switch (this) {
                 case TAKEN -> Optional.empty();
@@ -36,13 +36,13 @@ public final class RequestMemory {
         this(limits.requestMemoryBytes(), limits.requestMemoryBytesPerAddress());
     }
 
-    /// For what the network holds on its way in, or on its way out: twice what appends may that are not answered
-    /// yet. Where many send at the same time, these refuse first, with an answer for each append.
+    /// Creates the limit for inbound or outbound transport buffers: twice that of pending appends. Under load the
+    /// append limit is therefore reached first, and each rejected append gets its own response.
     public static RequestMemory ofTheTransport(NodeConfig.Limits limits) {
         return new RequestMemory(2 * limits.requestMemoryBytes(), 2 * limits.requestMemoryBytesPerAddress());
     }
 
-    /// @param bytesPerAddressMax what the clients at one address may hold of `bytesMax`
+    /// @param bytesPerAddressMax the part of `bytesMax` that the clients at one address may hold
     public RequestMemory(long bytesMax, long bytesPerAddressMax) {
         this.bytesMax = bytesMax;
         this.bytesPerAddressMax = Math.min(bytesPerAddressMax, bytesMax);
@@ -50,9 +50,9 @@ public final class RequestMemory {
                 bytesPerAddressMax < bytesMax ? Optional.of(new AddressShares(bytesPerAddressMax)) : Optional.empty();
     }
 
-    /// Takes `bytes` or, if they are not there, nothing.
+    /// Reserves all of `bytes`, or nothing if a limit would be exceeded.
     ///
-    /// @param client whose share they count for; empty: nobody's
+    /// @param client the client whose address is charged; if empty, only the node's limit applies
     public Room tryAcquire(Optional<ClientIdentity> client, long bytes) {
         if (shares.isPresent() && !shares.get().tryTake(client, bytes)) {
             return Room.ADDRESS_FULL;
@@ -74,19 +74,19 @@ public final class RequestMemory {
         };
     }
 
-    /// Takes `bytes`, be there room for them or not.
+    /// Reserves `bytes` even if that exceeds a limit.
     public void take(Optional<ClientIdentity> client, long bytes) {
         shares.ifPresent(all -> all.take(client, bytes));
         bytesInUse.addAndGet(bytes);
     }
 
-    /// Whether the node has nothing left, or not for this address.
+    /// Whether the node's limit or the share of the client's address is used up.
     public boolean isFull(Optional<ClientIdentity> client) {
         return bytesInUse.get() >= bytesMax
                 || shares.filter(known -> known.isUsedUp(client)).isPresent();
     }
 
-    /// Gives back what was taken for the same client.
+    /// Releases bytes that were reserved for the same client.
     public void release(Optional<ClientIdentity> client, long bytes) {
         bytesInUse.addAndGet(-bytes);
         shares.ifPresent(all -> all.giveBack(client, bytes));
@@ -96,7 +96,7 @@ public final class RequestMemory {
         return bytesPerAddressMax;
     }
 
-    /// What is taken now.
+    /// Returns the bytes reserved for all clients together.
     public long bytesInUse() {
         return bytesInUse.get();
     }

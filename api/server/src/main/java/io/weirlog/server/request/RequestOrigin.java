@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 public final class RequestOrigin {
     public static final Context.Key<RequestOrigin> KEY = Context.key("weirlog-origin");
 
-    /// Of a connection, and so of all calls on it.
+    /// The identity of a connection, shared by all its calls.
     private static final Attributes.Key<ClientIdentity> CONNECTED = Attributes.Key.create("weirlog-client");
 
-    /// What a client calls itself on calls whose messages have no field for it. Proves nothing.
+    /// The client id of calls whose messages have no field for it. It is not verified.
     private static final Metadata.Key<String> CLIENT_ID =
             Metadata.Key.of("weirlog-client-id", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -41,7 +41,7 @@ public final class RequestOrigin {
             Attributes.Key.create("weirlog-connection");
 
     private final Optional<TraceContext> trace;
-    /// The one that the call came on, if it is a client's own.
+    /// The connection that carries the call, if it comes directly from a client.
     private final Optional<ConnectedClients.Connection> connection;
     private volatile ClientIdentity client;
     private volatile Throttle throttle = Throttle.NONE;
@@ -60,7 +60,7 @@ public final class RequestOrigin {
         this(client, trace, Optional.empty());
     }
 
-    /// Of a call on a port for clients, or from this process.
+    /// Returns the origin of a call on a client port or from this process.
     public static RequestOrigin of(Attributes attributes, Metadata headers) {
         var connected = attributes.get(CONNECTED);
         if (connected != null) {
@@ -77,7 +77,7 @@ public final class RequestOrigin {
                 : new RequestOrigin(connection("", attributes), TraceContext.of(headers));
     }
 
-    /// Of a call that says for whom it is made, and is believed.
+    /// Returns the origin of a trusted call, which names its client in a header.
     private static RequestOrigin onBehalf(Attributes attributes, Metadata headers) {
         return new RequestOrigin(
                 ClientHeader.read(headers).orElseGet(() -> connection("", attributes)), TraceContext.of(headers));
@@ -89,10 +89,10 @@ public final class RequestOrigin {
         return session == null ? client : client.provedBy(session);
     }
 
-    /// Finds out who is at the other end of each connection, once for all its calls.
+    /// Returns a filter that identifies each connection's client once, for all its calls.
     ///
-    /// @param listener the name of the one that the connections come to
-    /// @param clients told of them
+    /// @param listener the name of the listener that accepts the connections
+    /// @param clients tracks the connections while they are open
     public static ServerTransportFilter recognizing(String listener, ConnectedClients clients) {
         return new ServerTransportFilter() {
             @Override
@@ -116,19 +116,19 @@ public final class RequestOrigin {
         };
     }
 
-    /// Of the call that this thread is serving.
+    /// Returns the origin of the call that this thread is serving, or an anonymous one outside a call.
     public static RequestOrigin current() {
         var origin = KEY.get();
         return origin == null ? new RequestOrigin(ClientIdentity.at("", Optional.empty()), Optional.empty()) : origin;
     }
 
-    /// The same, or that client's if this thread is serving no call.
+    /// Returns the current call's origin, or one for `peer` if this thread is serving no call.
     public static RequestOrigin currentOr(Optional<ClientIdentity> peer) {
         var origin = KEY.get();
         return origin == null && peer.isPresent() ? new RequestOrigin(peer.get(), Optional.empty()) : current();
     }
 
-    /// Finds it for calls that are not watched: those that other brokers pass on.
+    /// Returns an interceptor that sets the origin of calls forwarded by other brokers, which are not monitored.
     public static ServerInterceptor reading() {
         return new ServerInterceptor() {
             @Override
@@ -140,7 +140,7 @@ public final class RequestOrigin {
         };
     }
 
-    /// Runs tasks on behalf of the client whose call is being served, if one is, also after that call has ended.
+    /// Returns an executor whose tasks keep the current call's origin, if any, even after the call has ended.
     public static Executor keptBy(Executor executor) {
         var served = KEY.get();
         return served == null ? executor : Context.ROOT.withValue(KEY, served).fixedContextExecutor(executor);
@@ -151,7 +151,7 @@ public final class RequestOrigin {
         return adding(() -> headers -> ClientHeader.write(client, headers));
     }
 
-    /// Makes calls on behalf of the client whose call is being served, if one is, and within its trace.
+    /// Returns an interceptor that adds the current call's client and trace, if any, to outgoing calls.
     public static ClientInterceptor passingOn() {
         return adding(() -> {
             var served = KEY.get();
@@ -164,7 +164,7 @@ public final class RequestOrigin {
         ClientHeader.write(client.forwarded(), headers);
     }
 
-    /// @param additions asked for when a call is made, on the thread that makes it
+    /// @param additions invoked when a call is created, on the creating thread
     private static ClientInterceptor adding(Supplier<Consumer<Metadata>> additions) {
         return new ClientInterceptor() {
             @Override
@@ -191,19 +191,19 @@ public final class RequestOrigin {
         return connection;
     }
 
-    /// The client has said on this call what it calls itself.
+    /// Records the client id given on this call.
     public void named(String clientId) {
         client = client.named(clientId);
         connection.ifPresent(known -> known.known(client));
     }
 
-    /// The client has proved on this call who it is.
+    /// Records the identity that this call has authenticated.
     public void proved(ClientIdentity identity) {
         client = identity;
         connection.ifPresent(known -> known.known(identity));
     }
 
-    /// Sets what authorizes the call's request again.
+    /// Sets the check that reauthorizes the call's request.
     public void recheckedBy(Supplier<Optional<Problem>> newRecheck) {
         recheck = newRecheck;
     }
@@ -213,7 +213,8 @@ public final class RequestOrigin {
         return recheck.get();
     }
 
-    /// From now on the client is charged by this. It never is for what other brokers pass on: they have done it.
+    /// Sets the throttle that charges the client. Forwarded calls have none, because the forwarding broker charges
+    /// them.
     public void chargedBy(Throttle newThrottle) {
         throttle = newThrottle;
     }
@@ -232,7 +233,7 @@ public final class RequestOrigin {
         return throttle.take(client, uses);
     }
 
-    /// Whether [Throttle#owed] is more than nothing.
+    /// Whether [Throttle#owed] is above zero.
     public boolean owes(List<Throttle.Use> uses) {
         return !throttle.owed(client, uses).isZero();
     }
@@ -273,7 +274,7 @@ public final class RequestOrigin {
         return trace;
     }
 
-    /// That the call was slow has been logged, by somebody who knows more of it than how long it took.
+    /// Marks the call as already logged as slow, by code that knows more details than its duration.
     public void told() {
         told = true;
     }

@@ -32,7 +32,7 @@ public interface Throttle {
         }
     };
 
-    /// What a request counts for one quota.
+    /// The amount that a request uses of one quota.
     record Use(QuotaKey key, long amount) {}
 
     /// Whether any client has a limit.
@@ -69,17 +69,17 @@ public interface Throttle {
     /// @return how long the client's next request has to wait
     Duration charge(ClientIdentity client, QuotaKey key, long amount);
 
-    /// The most bytes that the client may be sent in one answer: a larger one could not be held back any more.
+    /// Returns the maximum bytes of one response. A larger response could not be throttled.
     default long atOnce(ClientIdentity client, QuotaKey key) {
         return Long.MAX_VALUE;
     }
 
-    /// Corrects what a turn was charged. Below 0 it is taken back.
+    /// Corrects the charge of a turn. A negative amount is a refund.
     default void adjust(ClientIdentity client, QuotaKey key, long amount) {
         var _ = charge(client, key, amount);
     }
 
-    /// Counts what the client wants to use, unless it is beyond its limit: for what is refused rather than delayed.
+    /// Charges the amount unless the client is over its limit. Used for requests that are rejected rather than delayed.
     ///
     /// @return when the client may try again; zero if it may go on now
     Duration admit(ClientIdentity client, QuotaKey key, long amount);

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /// A client's place in the queue of a quota. Its use is counted when the turn is granted.
 ///
 /// @param granted completes at the turn. Cancelling it gives up the place.
-/// @param quota the one that is expected to take longest
+/// @param quota the quota with the longest expected wait
 /// @param ahead how many wait before this one
 /// @param memory counts what the client holds while it waits
 public record Turn(

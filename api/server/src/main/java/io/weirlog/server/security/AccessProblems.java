@@ -17,7 +17,7 @@ import java.util.Map;
 public final class AccessProblems {
     private AccessProblems() {}
 
-    /// "READ topic orders"
+    /// Describes a permission, for example "READ topic orders".
     static String describe(RequiredPermission need) {
         return switch (need) {
             case RequiredPermission.Right(var operation, var type, var name) ->
@@ -35,7 +35,7 @@ public final class AccessProblems {
         return type.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
     }
 
-    /// What a client is told that lacks it: the same whether the resource exists or not.
+    /// Returns the error for a missing permission. It does not reveal whether the resource exists.
     public static Problem problem(ClientIdentity client, RequiredPermission need) {
         if (client.principal() instanceof Principal.Anonymous) {
             return Problems.problem(
@@ -58,7 +58,7 @@ public final class AccessProblems {
                 : Problems.problem(Status.Code.PERMISSION_DENIED, ErrorReason.ERROR_REASON_NOT_ALLOWED, message);
     }
 
-    /// No rule could allow it, so the message names none.
+    /// Returns the error for another owner's producer id. No rule can allow its use, so the message names none.
     static Problem foreignProducer(long producerId) {
         return Problems.problem(
                 Status.Code.PERMISSION_DENIED,

@@ -35,8 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Users, tokens, rules and quotas in the contract's words, and back. What makes no sense is refused with an
-/// [IllegalArgumentException] that says why.
+/// Converts users, tokens, rules and quotas to and from their API messages. Invalid input causes an
+/// [IllegalArgumentException] with the reason.
 public final class AccessTranslation {
     private static final String MECHANISM_PREFIX = "PASSWORD_MECHANISM_";
     private static final String OPERATION_PREFIX = "ACL_OPERATION_";
@@ -225,7 +225,7 @@ public final class AccessTranslation {
 
     public static Map<QuotaKey, Double> limits(Map<String, Double> limits) {
         var translated = new EnumMap<QuotaKey, Double>(QuotaKey.class);
-        // In order, so that the same problem is always told first.
+        // Sort the keys so that the same error is always reported first.
         new TreeMap<>(limits).forEach((key, limit) -> translated.put(quotaKey(key), limit));
         return translated;
     }

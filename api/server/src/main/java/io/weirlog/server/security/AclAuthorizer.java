@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /// Authorizes by the rules in the metadata. Super users need no rules.
 public final class AclAuthorizer implements Authorizer {
-    /// For callers without an address: rules for everybody's address are for them too, and no others.
+    /// Stands in for callers without an address, so that only rules for any host match them.
     private static final InetAddress NOWHERE = new InetSocketAddress(0).getAddress();
 
     private final AuthMode mode;
@@ -56,12 +56,12 @@ public final class AclAuthorizer implements Authorizer {
         return mode == AuthMode.ON;
     }
 
-    /// Another object whenever a rule or a role has changed.
+    /// Returns the current rules. The instance changes whenever a rule or a role does.
     public AccessDecisions rules() {
         return access.get().decisions();
     }
 
-    /// Another object whenever anything has changed.
+    /// Returns the current access metadata. The instance changes whenever any part of it does.
     public AccessImage image() {
         return access.get();
     }
@@ -117,7 +117,7 @@ public final class AclAuthorizer implements Authorizer {
                 : Optional.of(AccessProblems.foreignProducer(producerId));
     }
 
-    /// Writers of one name disturb each other like those of one transactional id, so the same right decides.
+    /// Producers that share a name interfere like those that share a transactional id, so the same right is required.
     @Override
     public Optional<Problem> producerNameRefusal(ClientIdentity client, String name) {
         return ProducerOwners.isRandom(name) || allows(client, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, name)
@@ -129,9 +129,8 @@ public final class AclAuthorizer implements Authorizer {
         return missing(client, List.of(need)).isEmpty();
     }
 
-    /// The first of these that the client lacks. All are looked at in one state of the rules: two of them together
-    /// might
-    /// allow what neither does, or refuse what both allow.
+    /// Returns the first permission that the client lacks. All are checked against one snapshot of the rules: mixing
+    /// two snapshots could allow a request that both deny, or deny one that both allow.
     public Optional<RequiredPermission> missing(ClientIdentity client, Collection<RequiredPermission> needs) {
         var image = access.get();
         return needs.stream()
@@ -139,15 +138,15 @@ public final class AclAuthorizer implements Authorizer {
                 .findFirst();
     }
 
-    /// Records that a client lacks something, or who it is.
+    /// Records a missing permission or login.
     ///
-    /// @return whether it is served all the same
+    /// @return whether the request is served anyway
     private boolean observes(ClientIdentity client, RequiredPermission need) {
         refusals.refused(client, need, mode);
         return mode == AuthMode.OBSERVE;
     }
 
-    /// The same for credentials that prove nothing.
+    /// Records a failed login, and returns whether the request is served anyway.
     public boolean observes(ClientIdentity client, LoginRefused refused) {
         refusals.loginRefused(client, refused, mode);
         return mode == AuthMode.OBSERVE;
@@ -178,7 +177,7 @@ public final class AclAuthorizer implements Authorizer {
         refusals.auditLog().routineChange(client, call, subject, request, outcome);
     }
 
-    /// The decision alone: nothing is recorded.
+    /// Decides without recording a refusal.
     private boolean permits(AccessImage image, ClientIdentity client, RequiredPermission need) {
         return switch (need) {
             case RequiredPermission.Right(var operation, var type, var name) ->

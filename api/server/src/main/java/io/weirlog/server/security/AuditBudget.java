@@ -18,7 +18,7 @@ final class AuditBudget {
         ATTEMPT(256, 64),
         /// Changes that need no administrative right.
         CHANGE(8_192, 512),
-        /// What each method has for short lines once [#CHANGE] is spent.
+        /// Each method's reserve for short lines once [#CHANGE] is spent.
         RESERVE(16, 4);
 
         private final int burstKib;
@@ -35,8 +35,8 @@ final class AuditBudget {
     private double balanceBytes;
     private long updatedMillis;
 
-    /// @param parts into how many such budgets that of one user is divided. The burst shrinks less than the rate: one
-    ///     client may need most of it.
+    /// @param parts the number of budgets into which one user's budget is split. The burst shrinks less than the rate,
+    ///     because one client may need most of it.
     AuditBudget(Kind kind, int parts, long nowMillis) {
         this.burstBytes = kind.burstKib * 1024 / Math.sqrt(parts);
         this.bytesPerMilli = kind.kibPerHour * 1024 / HOUR_MILLIS / parts;

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 /// Something that the audit trail records. Its line is built only if it is written.
 ///
 /// @param name the field `event`
-/// @param category under which it is counted if it is left out; never a client's text
+/// @param category the key under which a dropped event is counted; never text from a client
 /// @param heapBytes about how much memory it retains
-/// @param details adds the fields of its own
+/// @param details adds the event-specific fields
 record AuditEvent(
         Instant time,
         String name,

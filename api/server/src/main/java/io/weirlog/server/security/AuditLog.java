@@ -44,12 +44,12 @@ public final class AuditLog implements AutoCloseable {
     private static final int REQUEST_BYTES_MAX = 1 << 20;
     private static final int BRIEF_REQUEST_BYTES_MAX = 1 << 10;
     private static final int MESSAGE_CHARS_MAX = 1_000;
-    /// What an event, its key and its entry retain beside their texts.
+    /// The heap size of an event, its key and its map entry, excluding strings.
     private static final int EVENT_HEAP_BYTES = 500;
     /// A parsed request takes several times the bytes of its encoding.
     private static final int HEAP_BYTES_PER_REQUEST_BYTE = 8;
 
-    /// A call that ends otherwise may have taken effect.
+    /// The status codes that guarantee that a call changed nothing.
     private static final Set<Status.Code> WITHOUT_EFFECT = EnumSet.of(
             Status.Code.INVALID_ARGUMENT,
             Status.Code.NOT_FOUND,
@@ -94,7 +94,7 @@ public final class AuditLog implements AutoCloseable {
         merge(new AuditShare.Key(Kind.MISSING_RIGHT, INTERVAL, List.of(what)), refusal(client, what, outcome, ""));
     }
 
-    /// Records a login that is missing or was refused. Each client has a line, because each has to be mended.
+    /// Records a missing or failed login. Each client gets its own line, because each has to be fixed separately.
     ///
     /// @param claimedUser the user for whom the client gave a wrong password
     void failedLogin(ClientIdentity client, String what, String outcome, Optional<String> claimedUser) {

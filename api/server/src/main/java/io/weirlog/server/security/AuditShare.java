@@ -29,7 +29,7 @@ final class AuditShare {
     private final Map<Kind, AuditBudget> budgets = new EnumMap<>(Kind.class);
     /// By method.
     private final Map<String, AuditBudget> reserves = new HashMap<>();
-    /// In the order of their last lines, so that repetitions take turns.
+    /// Ordered by when each entry was last written, so that repeated events take turns.
     private final LinkedHashMap<Key, Merged> merged = new LinkedHashMap<>();
     /// The events dropped since the last summary, by [AuditEvent#category].
     private final Map<String, Long> omitted = new TreeMap<>();
@@ -91,7 +91,7 @@ final class AuditShare {
 
     /// Records a change. The reserve of its method keeps a flood of other changes from hiding it.
     ///
-    /// @param brief the same in a short line
+    /// @param brief a short form of the event, used once the budget is spent
     void change(AuditEvent event, AuditEvent brief, List<String> lines) {
         long nowMillis = event.time().toEpochMilli();
         var budget = budget(Kind.CHANGE, nowMillis);

@@ -17,9 +17,9 @@ import java.util.function.BiConsumer;
 final class AuditShares {
     static final long HEAP_BYTES_MAX = 16L << 20;
 
-    /// Clients without a login may have any number of addresses. They divide one user's budgets into so many parts.
+    /// Anonymous clients may use any number of addresses, so they share one user's budgets, split into this many parts.
     private static final int ANONYMOUS_PARTS = 16;
-    /// Further users, which only certificates and OpenID can bring, have one share together.
+    /// Users beyond this number use one common share. Only certificates and OpenID can produce that many.
     private static final int SHARES_MAX = 20_000;
 
     private static final Owner OTHERS = new Owner("*", 0, 1);

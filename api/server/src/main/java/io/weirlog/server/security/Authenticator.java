@@ -51,14 +51,14 @@ public interface Authenticator {
 
     ScramExchange scram(ScramMechanism mechanism);
 
-    /// Checks a password that came in plain text: only for connections that nobody listens to. May take tens of
-    /// milliseconds, and must not be called on a network's thread.
+    /// Checks a plaintext password. Use it only on connections that are safe from eavesdropping. It may take tens of
+    /// milliseconds, and must not be called on a network thread.
     Login password(String user, char[] password) throws LoginRefused;
 
     /// @param bearer a token that Weirlog gave out, or a JWT of the configured issuer
     Login token(String bearer) throws LoginRefused;
 
-    /// The user that the client's certificate stands for, by `auth.certificate.rules`. Other clients stay as they are.
+    /// Maps the client's certificate to a user by `auth.certificate.rules`. Returns other clients unchanged.
     ///
     /// @throws LoginRefused if no rule fits the certificate
     ClientIdentity recognize(ClientIdentity client) throws LoginRefused;

@@ -53,7 +53,8 @@ public interface Authorizer {
         return false;
     }
 
-    /// @param name of a resource, whether it exists or not: who may not see it must not learn that from the answer
+    /// @param name the resource's name. It need not exist: the result must not reveal its existence to an unauthorized
+    ///     client.
     boolean allows(ClientIdentity client, Operation operation, ResourceType type, String name);
 
     /// Whether there is a name for which the operation is allowed, as for Kafka's idempotent producers (KIP-679).
@@ -69,15 +70,15 @@ public interface Authorizer {
                 || allows(client, first.operation(), first.type(), first.name());
     }
 
-    /// The same as [#allows] where a no refuses nothing, and is not recorded: to tell a client what it may do.
+    /// Decides like [#allows], but records no refusal. Used to report a client's permissions to it.
     boolean permits(ClientIdentity client, Operation operation, ResourceType type, String name);
 
-    /// What to tell a client whose batch has a producer id of another owner ([ProducerOwners]). Records the refusal.
+    /// Returns an error, and records the refusal, if the producer id belongs to another owner ([ProducerOwners]).
     default Optional<Problem> producerRefusal(ClientIdentity client, long producerId, boolean inTransaction) {
         return Optional.empty();
     }
 
-    /// What to tell a client that may not write under this `producer.client_id`. Records the refusal.
+    /// Returns an error, and records the refusal, if the client may not write under this `producer.client_id`.
     default Optional<Problem> producerNameRefusal(ClientIdentity client, String name) {
         return Optional.empty();
     }
@@ -103,6 +104,6 @@ public interface Authorizer {
     default void changedRoutinely(
             ClientIdentity client, String call, String subject, Message request, Status outcome) {}
 
-    /// Whether it may know that the resource exists. Records nothing: for lists, which leave out the others.
+    /// Whether the client may know that the resource exists. Used to filter listings, so it records nothing.
     boolean sees(ClientIdentity client, ResourceType type, String name);
 }

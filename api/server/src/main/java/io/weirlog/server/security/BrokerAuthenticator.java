@@ -21,7 +21,7 @@ public final class BrokerAuthenticator implements Authenticator {
     public static final String ADMIN = "admin";
 
     private static final ScramKeys HASH = new ScramKeys(ScramMechanism.SCRAM_SHA_256.keyBytes());
-    /// As much as the headers of a call may have.
+    /// Matches the size limit of a call's headers.
     private static final int TOKEN_CHARS_MAX = 16 * 1024;
 
     private final NodeConfig.Auth config;
@@ -50,7 +50,7 @@ public final class BrokerAuthenticator implements Authenticator {
                 config.oidc(), () -> !access.get().roles().names().isEmpty(), clock);
     }
 
-    /// The same for everybody whose password was not right, user or not.
+    /// Returns one error for both a wrong password and an unknown user, so that it does not reveal which users exist.
     static LoginRefused wrongPassword() {
         return new LoginRefused("the password is wrong, or there is no such user");
     }
@@ -83,7 +83,7 @@ public final class BrokerAuthenticator implements Authenticator {
         return plain.check(user, password);
     }
 
-    /// Whether the password is right, if that is known without much work.
+    /// Returns the login if the password is cached as correct; empty if it needs the full check.
     public Optional<Login> knownPassword(String user, char[] password) {
         return plain.remembered(user, password);
     }
@@ -94,7 +94,7 @@ public final class BrokerAuthenticator implements Authenticator {
         return plain.isKnownWrong(user, password);
     }
 
-    /// As [#token], if that takes little work and asks nobody; empty otherwise.
+    /// As [#token], but returns empty for a JWT that is not cached, since its check is slow and may contact the issuer.
     public Optional<Login> knownToken(String bearer) throws LoginRefused {
         if (!isJwt(bearer) || config.oidc().isEmpty()) {
             return Optional.of(token(bearer));
@@ -148,7 +148,7 @@ public final class BrokerAuthenticator implements Authenticator {
         return new LoginRefused("the token is unknown, has expired, or was revoked");
     }
 
-    /// Header, claims and signature (RFC 7515 section 7.1); no other token has points in it.
+    /// A JWT has three dot-separated parts (RFC 7515 section 7.1). No other token contains dots.
     private static boolean isJwt(String token) {
         return token.chars().filter(c -> c == '.').count() == 2;
     }

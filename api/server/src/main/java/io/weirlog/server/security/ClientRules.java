@@ -7,17 +7,17 @@ import io.weirlog.metadata.access.ResourceType;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Questions about many resources at once, to the rules that concern one client. They go through all of these, and are
-/// for what is asked rarely.
+/// Checks one client's permissions for many resources at once. Each check scans all its rules, so it suits only
+/// infrequent requests.
 ///
-/// @param rules of the client, of its roles and of everybody, for where it comes from
+/// @param rules the rules for the client, its roles and everybody that match the client's address
 record ClientRules(List<AccessRule> rules) {
     /// Whether there may be a name for which the operation is allowed (KIP-679).
     boolean permitSome(Operation operation, ResourceType type) {
         return allowing(operation, type, allowed -> !denying(operation, type, denied -> covers(denied, allowed)));
     }
 
-    /// Whether it is allowed for whatever name begins with `prefix`.
+    /// Whether the operation is allowed for every name that begins with `prefix`.
     boolean permitEvery(Operation operation, ResourceType type, String prefix) {
         var asked = new ResourcePattern(type, prefix, true);
         return allowing(operation, type, allowed -> covers(allowed, asked))
@@ -38,7 +38,7 @@ record ClientRules(List<AccessRule> rules) {
                 .anyMatch(resource -> resource.type() == type && which.test(resource));
     }
 
-    /// Whether `wide` is about all that `narrow` is about.
+    /// Whether `wide` matches every resource that `narrow` matches.
     private static boolean covers(ResourcePattern wide, ResourcePattern narrow) {
         if (isEvery(wide)) {
             return true;

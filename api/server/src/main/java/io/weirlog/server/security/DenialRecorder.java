@@ -21,7 +21,7 @@ public final class DenialRecorder {
         return auditLog;
     }
 
-    /// With `auth.mode=observe` it was allowed all the same.
+    /// Records a missing permission. With `auth.mode=observe` the request was served anyway.
     void refused(ClientIdentity client, RequiredPermission need, AuthMode mode) {
         var what = AccessProblems.describe(need);
         if (need instanceof RequiredPermission.Identity) {
@@ -38,7 +38,7 @@ public final class DenialRecorder {
         auditLog.failedLogin(client, "log in: " + refused.getMessage(), outcome(mode), refused.claimedUser());
     }
 
-    /// Shows the counters from the start: a monitor sees no increase in one that begins at 1.
+    /// Registers the counters at 0, because monitoring sees no increase in a counter that first appears at 1.
     void expect(AuthMode mode) {
         List.of("login", "identity", "right").forEach(kind -> counter(kind, mode));
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// What no rule changes: super users may do everything, and nobody else reads the cluster's own topics.
+/// The permissions that rules cannot change: super users may do everything, and only they may read internal topics.
 ///
 /// @param superUsers of this broker's configuration
 /// @param hasAdminToken whether `auth.admin.token.file` is set
@@ -63,7 +63,7 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
         if (isSuper) {
             return Result.ALLOWED;
         }
-        // What is in them is of everybody.
+        // Internal topics hold the data of all users.
         return type == ResourceType.TOPIC
                         && operation == Operation.READ
                         && InternalTopics.isReserved(name)

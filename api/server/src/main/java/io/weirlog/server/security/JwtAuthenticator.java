@@ -62,7 +62,7 @@ final class JwtAuthenticator {
         this.clock = clock;
     }
 
-    /// Without the work, if it was done a moment ago.
+    /// Returns the cached login if the token was verified recently and has not expired.
     ///
     /// @param hash of the token
     Optional<Login> remembered(String hash) throws LoginRefused {
@@ -81,7 +81,7 @@ final class JwtAuthenticator {
         }
         var signed = new JsonWebSignature();
         var issuer = issuer(token, signed);
-        // Not in its turn: other tokens do not wait for this issuer.
+        // Look up the key outside the login limiter, so that a slow issuer does not delay other tokens.
         var key = issuer.keys().find(signed).orElseThrow(() -> new LoginRefused(INVALID + UNTRUSTED));
         var now = clock.instant();
         var checked = work.run(() -> verify(issuer, token, key, now));
@@ -153,7 +153,7 @@ final class JwtAuthenticator {
                 .setExpectedIssuer(true, config.issuer())
                 .setExpectedAudience(true, config.audience())
                 .setVerificationKey(key)
-                // A shared secret would let everybody who checks tokens make them.
+                // Only asymmetric algorithms: with a shared secret, every verifier could forge tokens.
                 .setJwsAlgorithmConstraints(
                         ConstraintType.PERMIT,
                         AlgorithmIdentifiers.RSA_USING_SHA256,

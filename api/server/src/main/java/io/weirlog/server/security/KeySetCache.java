@@ -15,7 +15,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An issuer's keys as they were last fetched. Tokens cause the fetches, and the provider's cache headers have no say.
+/// Caches an issuer's keys. Token checks trigger the fetches; the provider's cache headers are ignored.
 ///
 /// | The token's key | A fetch begins | The token waits for it |
 /// |---|---|---|
@@ -32,7 +32,7 @@ final class KeySetCache implements IssuerKeys {
     static final int WAITING_MAX = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(KeySetCache.class);
-    /// After a failure no token waits for so long: an issuer that hangs would delay each of them.
+    /// For this long after a failure, checks do not wait for a fetch: a hanging issuer would delay every one of them.
     private static final Duration FAILURE_COUNTS_FOR = Duration.ofMinutes(1);
     /// Covers the discovery document and the key set.
     private static final Duration WAIT_MAX =
