@@ -2,10 +2,10 @@ package io.weirlog.server.config;
 
 /// Whether clients need rights.
 public enum AuthMode {
-    /// Whoever reaches a port may do everything.
+    /// Any client that reaches a port may do everything.
     OFF,
-    /// The same, but what [#ON] would refuse is logged and counted.
+    /// Everything is allowed, but requests that [#ON] would refuse are logged and counted.
     OBSERVE,
-    /// What no rule allows is refused.
+    /// A request is refused unless a rule allows it.
     ON
 }

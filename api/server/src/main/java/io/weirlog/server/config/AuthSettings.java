@@ -7,7 +7,7 @@ import io.weirlog.server.config.ConfigResult.Setting;
 import java.util.Map;
 import java.util.Set;
 
-/// The keys of users and rights together.
+/// Reads the authentication and authorization keys.
 final class AuthSettings {
     private AuthSettings() {}
 

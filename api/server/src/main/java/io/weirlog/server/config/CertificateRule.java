@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Which user a certificate stands for, written as in Kafka's `ssl.principal.mapping.rules`:
+/// Maps a certificate to a user, in the syntax of Kafka's `ssl.principal.mapping.rules`:
 ///
 /// ```
 /// RULE:^CN=([^,]+),OU=apps.*$/$1/L,DEFAULT
@@ -16,8 +16,8 @@ import java.util.Optional;
 /// ```
 /// `DEFAULT` makes the whole subject (RFC 2253) the user's name.
 ///
-/// @param subject that the whole subject has to match; a bounded time is enough to find out (RE2)
-/// @param user with `$1` for the pattern's first group
+/// @param subject the pattern that the whole subject must match; RE2 bounds the matching time
+/// @param user the template of the user's name, with `$1` for the pattern's first group
 /// @param letters `L`, `U`, or nothing
 public record CertificateRule(Pattern subject, String user, String letters) {
     private static final java.util.regex.Pattern RULE = java.util.regex.Pattern.compile(
@@ -50,7 +50,7 @@ public record CertificateRule(Pattern subject, String user, String letters) {
         }
     }
 
-    /// The user's name; empty if the rule is not for such a certificate.
+    /// Returns the user's name, or empty if the subject does not match.
     public Optional<String> apply(String certificateSubject) {
         var match = subject.matcher(certificateSubject);
         return match.matches() ? Optional.of(named(match)) : Optional.empty();

@@ -24,8 +24,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /// Reads `weirlog.yaml` into flat keys: `client: {port: 1}` and `client.port: 1` are the same.
 ///
-/// Only the nodes of the file are read and never turned into objects, so a value is what stands there: `010` is not 8,
-/// `no` is not false, and no class is ever named by a file.
+/// Only the YAML node tree is read, and no objects are constructed. So values stay literal text: `010` is not 8, `no`
+/// is not false, and a file can never instantiate a class.
 final class ConfigFile {
     private static final int FILE_BYTES_MAX = 1024 * 1024;
     private static final int ENTRIES_MAX = 10_000;
@@ -41,7 +41,7 @@ final class ConfigFile {
 
     record Entry(String value, File origin) {}
 
-    /// What stood in the file, and what was wrong with it.
+    /// The file's entries and the problems found in it.
     record Content(Map<String, Entry> entries, List<ConfigProblem> problems) {}
 
     static Content read(Path path) {
@@ -90,7 +90,7 @@ final class ConfigFile {
                 when list.getValue().stream().allMatch(ScalarNode.class::isInstance) ->
                     put(key, joined(list), line(keyNode));
                 case ScalarNode scalar when !isNull(scalar) -> put(key, scalar.getValue(), line(keyNode));
-                // `client:` over nothing but comments is the habit of commented-out examples.
+                // Allow an empty section such as `client:`, whose keys may all be commented out.
                 case ScalarNode empty when hasKeysBelow(key) -> {}
                 case ScalarNode empty -> problem(line(empty), key, "has no value: give one, or remove the line");
                 default -> problem(line(keyNode), key, "must be a single value or a list of single values");

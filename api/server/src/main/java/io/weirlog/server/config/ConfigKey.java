@@ -6,7 +6,7 @@ import java.util.Optional;
 /// One key of the configuration.
 ///
 /// @param defaultText in the form that a user would write; absent: the key may stay without a value
-/// @param doc one line for people
+/// @param doc a one-line description for users
 public record ConfigKey<T>(String name, ConfigType<T> type, Optional<String> defaultText, String doc, Scope scope) {
     /// The prefix of the environment variables that are ours.
     public static final String ENVIRONMENT_PREFIX = "WEIRLOG_";

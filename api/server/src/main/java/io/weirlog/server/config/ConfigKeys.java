@@ -653,13 +653,13 @@ public final class ConfigKeys {
     /// All keys in the order of their declaration, in which they are shown. Must follow the last key.
     public static final List<ConfigKey<?>> ALL = List.copyOf(DECLARED);
 
-    /// What follows it is the name of a topic config; see [io.weirlog.metadata.core.TopicConfigs].
+    /// The prefix is followed by the name of a topic config; see [io.weirlog.metadata.core.TopicConfigs].
     public static final String TOPIC_DEFAULTS_PREFIX = "topic.defaults.";
 
-    /// What follows it is the name of a further OpenID provider, a dot, and the end of a key `auth.oidc.…`.
+    /// The prefix is followed by an additional OpenID provider's name, a dot, and the suffix of an `auth.oidc.…` key.
     public static final String OIDC_PROVIDERS_PREFIX = "auth.oidc.providers.";
 
-    /// What follows it is the name of a logger: a package or a class.
+    /// The prefix is followed by the name of a logger: a package or a class.
     public static final String LOGGER_PREFIX = "logging.level.";
 
     private ConfigKeys() {}

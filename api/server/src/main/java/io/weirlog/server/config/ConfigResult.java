@@ -2,7 +2,7 @@ package io.weirlog.server.config;
 
 import java.util.List;
 
-/// What came of reading a configuration.
+/// The result of loading a configuration.
 public sealed interface ConfigResult {
     /// @param settings every key that has a value, in the order of [ConfigKeys], then those of named OpenID providers,
     ///     and topic defaults last
@@ -12,13 +12,13 @@ public sealed interface ConfigResult {
         }
     }
 
-    /// All that is wrong, not just the first thing; never empty.
+    /// Lists all problems, not just the first. The list is never empty.
     record Invalid(List<ConfigProblem> problems) implements ConfigResult {
         public Invalid {
             problems = List.copyOf(problems);
         }
     }
 
-    /// The value that counts for a key, as it was written, and where it came from.
+    /// A key's value as it was written, and its origin.
     record Setting(String key, String value, ConfigOrigin origin) {}
 }

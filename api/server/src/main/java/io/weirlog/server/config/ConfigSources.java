@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// All that a configuration is read from.
+/// The sources that a configuration is read from.
 ///
 /// @param file the YAML file; it must exist when it is given
 /// @param environment all variables of the process; only those that begin with `WEIRLOG_` count
-/// @param flags of the command line; the last one of a key counts
+/// @param flags the command-line flags; the last one for a key wins
 /// @param commandDefaults defaults that differ from those of [ConfigKeys] for the command being run
 public record ConfigSources(
         Optional<Path> file, Map<String, String> environment, List<Flag> flags, Map<String, String> commandDefaults) {

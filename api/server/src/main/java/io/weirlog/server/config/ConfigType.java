@@ -2,9 +2,9 @@ package io.weirlog.server.config;
 
 /// How the text of a value is read and what range it has.
 ///
-/// @param range what is allowed, for people: `a port from 0 to 65535`
+/// @param range describes the allowed values, such as `a port from 0 to 65535`
 public record ConfigType<T>(String range, Parser<T> parser) {
-    /// What came of reading a text.
+    /// The result of parsing a value.
     public sealed interface Parsed<T> {
         record Ok<T>(T value) implements Parsed<T> {}
 

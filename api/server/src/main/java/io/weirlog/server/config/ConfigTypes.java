@@ -216,7 +216,7 @@ final class ConfigTypes {
                 text -> AuthMode.valueOf(lowerCase(text).toUpperCase(Locale.ROOT)));
     }
 
-    /// Kafka writes them with `User:` before each.
+    /// Accepts and strips Kafka's `User:` prefix on each name.
     static ConfigType<Set<String>> users() {
         return new ConfigType<>(
                 "a list of users separated by semicolons",
@@ -273,7 +273,7 @@ final class ConfigTypes {
     static ConfigType<List<Path>> folders() {
         return new ConfigType<>("a list of directories, such as /disk1/weirlog,/disk2/weirlog", text -> {
             if (text.startsWith("[") && text.endsWith("]")) {
-                // A list as YAML has it, outside of YAML: the folders would be "[/disk1" and "/disk2]".
+                // Reject YAML list syntax outside YAML: the directories would be "[/disk1" and "/disk2]".
                 throw new IllegalArgumentException("brackets");
             }
             var paths = Arrays.stream(text.split(",", -1)).map(String::strip).toList();

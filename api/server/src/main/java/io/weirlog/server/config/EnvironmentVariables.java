@@ -33,8 +33,8 @@ final class EnvironmentVariables {
     private static final Map<String, String> KEYS =
             ConfigKeys.ALL.stream().collect(Collectors.toUnmodifiableMap(ConfigKey::environmentName, ConfigKey::name));
 
-    /// A pod beside a Kubernetes service named `weirlog` or `weirlog-…` gets its address in such variables, without
-    /// anyone having asked for them (Kubernetes documentation, "Service", section "Environment variables").
+    /// Matches the variables that Kubernetes injects into pods for a service named `weirlog` or `weirlog-…` (Kubernetes
+    /// documentation, "Service", section "Environment variables").
     private static final Pattern SERVICE_LINK =
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 

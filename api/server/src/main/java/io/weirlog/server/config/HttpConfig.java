@@ -8,7 +8,7 @@ import java.util.Set;
 ///
 /// @param tls whether the port uses TLS, with the node's certificates
 /// @param console whether a broker serves the console, if the port is as secure as the others
-/// @param maskedFields of records, whose values nobody is shown over HTTP
+/// @param maskedFields the record fields whose values are never shown over HTTP
 /// @param metricsTokenFile contains a token that reads `/metrics` and nothing else
 /// @param plaintextMetrics whether that token needs no TLS
 public record HttpConfig(

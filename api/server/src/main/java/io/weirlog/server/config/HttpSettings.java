@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The keys of the HTTP port together.
+/// Reads and validates the keys of the HTTP port.
 final class HttpSettings {
     private HttpSettings() {}
 

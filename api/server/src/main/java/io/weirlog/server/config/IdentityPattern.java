@@ -17,8 +17,8 @@ import javax.naming.ldap.LdapName;
 ///
 /// @param text what follows the colon
 public record IdentityPattern(Kind kind, String text) {
-    /// What `weirlog tls init` puts into nodes' certificates. A URN (RFC 8141) has no authority part that a strict
-    /// reader of certificates could miss a domain in.
+    /// The URI that `weirlog tls init` puts into node certificates. It is a URN (RFC 8141), which has no authority
+    /// part, so a strict certificate parser cannot reject it for lacking a domain.
     public static final String NODE_URI = "urn:weirlog:node";
 
     private static final int TEXT_CHARS_MAX = 255;

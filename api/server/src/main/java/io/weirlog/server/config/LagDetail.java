@@ -1,6 +1,6 @@
 package io.weirlog.server.config;
 
-/// How finely `/metrics` tells the lag of groups.
+/// The granularity at which `/metrics` reports the lag of groups.
 public enum LagDetail {
     OFF,
     GROUP,

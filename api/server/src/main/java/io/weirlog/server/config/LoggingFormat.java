@@ -1,6 +1,6 @@
 package io.weirlog.server.config;
 
-/// What the lines look like that a node logs.
+/// The format of a node's log lines.
 public enum LoggingFormat {
     TEXT,
     JSON

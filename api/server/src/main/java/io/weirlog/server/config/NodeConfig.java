@@ -26,13 +26,13 @@ import java.util.TreeMap;
 ///
 /// Made by [NodeConfigLoader] from what a user gave, or by [#embedded(Path)] for a node within a test or a tool.
 ///
-/// @param clusterId the cluster that the node must belong to; absent: the one that its data are of, or a new one
+/// @param clusterId the cluster that the node must belong to; absent: the one recorded in its data, or a new one
 /// @param dataDir the node's own folder
 /// @param logs where and how a broker keeps its partitions' logs
 /// @param loggingFormat what the node's own log looks like
 /// @param newTopics defaults for new topics
 /// @param archive absent: the node has no object store
-/// @param settings what was read, in the order of [ConfigKeys]: clients can ask a node for it
+/// @param settings the raw values, in the order of [ConfigKeys]; clients can query them
 public record NodeConfig(
         BrokerId nodeId,
         Set<Role> roles,
@@ -54,7 +54,7 @@ public record NodeConfig(
         settings = List.copyOf(settings);
     }
 
-    /// Defaults for topics that are created without these.
+    /// Defaults for the values that a request to create a topic omits.
     ///
     /// @param replicationFactor absent: 3, or as many as there are live brokers
     /// @param configs explicit topic configs by name
@@ -70,8 +70,8 @@ public record NodeConfig(
             return replicationFactor.orElseGet(() -> Math.clamp(liveBrokers, 1, REPLICATION_FACTOR_MAX));
         }
 
-        /// The configs of a topic with that many replicas. A default of `min.insync.replicas` above their number would
-        /// keep such topics from being created: it counts up to there.
+        /// Returns the default configs for a topic with that many replicas. `min.insync.replicas` is capped at the
+        /// replica count, because a higher default would prevent the topic's creation.
         public Map<String, String> configs(int replicas) {
             var reachable = new TreeMap<>(configs);
             reachable.computeIfPresent(
@@ -98,7 +98,7 @@ public record NodeConfig(
     /// @param httpPort for metrics and probes, at `clientHost`; absent: none is opened
     /// @param kafka for Kafka's clients; absent: there is none
     /// @param tls how the ports are secured; absent: they are not
-    /// @param auth what clients need to be let in
+    /// @param auth the authentication and authorization of clients
     /// @param http what `httpPort` serves
     public record Network(
             String clientHost,
@@ -119,10 +119,10 @@ public record NodeConfig(
     /// Where Kafka's clients are served, at `clientHost`.
     ///
     /// @param port 0: any free one
-    /// @param advertisedHost the name that they are told to use; absent: the one that other clients are told
-    /// @param advertisedPort the port that they are told to use; absent: `port`
+    /// @param advertisedHost the host advertised to Kafka clients; absent: the one advertised to other clients
+    /// @param advertisedPort the port advertised to Kafka clients; absent: `port`
     /// @param createsTopics whether missing topics are created when clients look them up
-    /// @param initialRebalanceMillis how long an empty group of theirs waits for further members
+    /// @param initialRebalanceMillis how long an empty group of Kafka clients waits for further members
     /// @param external for clients that reach the brokers at other addresses; absent: there is none
     public record KafkaPort(
             int port,
@@ -132,10 +132,10 @@ public record NodeConfig(
             int initialRebalanceMillis,
             Optional<ExternalPort> external) {}
 
-    /// A second port for the same service. Its clients are told addresses of their own.
+    /// A second port for Kafka clients, with its own advertised address.
     ///
     /// @param port 0: any free one
-    /// @param advertisedPort the port that they are told to use; absent: `port`
+    /// @param advertisedPort the port advertised to its clients; absent: `port`
     public record ExternalPort(int port, String advertisedHost, OptionalInt advertisedPort) {}
 
     /// How connections are secured.
@@ -162,12 +162,12 @@ public record NodeConfig(
         REQUIRED
     }
 
-    /// Who clients are, and what they may do.
+    /// The authentication and authorization of clients.
     ///
     /// @param superUsers who may do everything
-    /// @param adminTokenFile has the token of one more
-    /// @param certificateRules the first that fits names the user
-    /// @param oidc whose tokens count besides Weirlog's own
+    /// @param adminTokenFile contains the token of the additional super user "admin"
+    /// @param certificateRules map a certificate to a user; the first match wins
+    /// @param oidc the providers whose tokens are accepted besides Weirlog's own
     /// @param auditLogFile where changes and refusals are recorded; absent: the node's log
     /// @param strictTopicConfigs whether a topic's configs need a rule that allows DESCRIBE_CONFIGS
     public record Auth(
@@ -191,8 +191,8 @@ public record NodeConfig(
     /// @param controllers the nodes that formed the metadata quorum; only this one in a cluster of one.
     ///     A controller that is not among them joins: it waits until it is added
     /// @param internalHost the address that the ports for other nodes are bound to
-    /// @param internalAdvertisedHost the name that other nodes are told to use; absent: this node's own in
-    ///     `controllers`, or the one that clients are told
+    /// @param internalAdvertisedHost the host advertised to other nodes; absent: this node's entry in `controllers`, or
+    ///     the host advertised to clients
     /// @param balance when the active controller elects preferred leaders
     public record Cluster(
             List<Controller> controllers,
@@ -212,28 +212,28 @@ public record NodeConfig(
         }
     }
 
-    /// Where a controller is reached by other nodes. A port 0 is that of this node itself, and any free one.
+    /// A controller's address for other nodes. Port 0 applies only to this node, and means any free port.
     public record Controller(BrokerId id, String host, int raftPort, int internalPort) {}
 
-    /// When a broker, the active controller or a disk counts as gone.
+    /// The timeouts after which a broker, the active controller or a disk counts as failed.
     ///
-    /// @param sessionTimeoutMillis after a silence of so long
-    /// @param brokenStreamGraceMillis so long after its connection broke
+    /// @param sessionTimeoutMillis how long a broker may be silent before it is fenced
+    /// @param brokenStreamGraceMillis how long a broker has to reconnect after its connection broke
     /// @param electionTimeoutMillis a controller that hears no active one for so long stands for election
     /// @param diskTimeoutMillis a disk that takes longer for a write or sync counts as failed for now
     public record Liveness(
             int sessionTimeoutMillis, int brokenStreamGraceMillis, int electionTimeoutMillis, int diskTimeoutMillis) {}
 
-    /// Bounds on what the node takes on at once.
+    /// Limits on the node's concurrent work.
     ///
     /// @param shards the threads that own partitions
     /// @param maxRequestBytes the largest request message, and so the largest batch
-    /// @param requestMemoryBytes what all appends not yet answered may hold together
+    /// @param requestMemoryBytes the memory for all appends in flight
     /// @param maxFetchBytes the most bytes that one fetch or one delivery answers with
     /// @param produceMaxInFlightAppends the appends of one Produce stream not yet answered
     /// @param relayMaxInFlight requests of clients that wait for other brokers
-    /// @param slowRequestMillis from when on a request is logged as slow; 0: none is
-    /// @param clients what clients may take of it
+    /// @param slowRequestMillis the threshold for logging a request as slow; 0 turns this off
+    /// @param clients the limits on clients' connections, calls and memory
     public record Limits(
             int shards,
             int maxRequestBytes,
@@ -243,7 +243,7 @@ public record NodeConfig(
             int relayMaxInFlight,
             int slowRequestMillis,
             ClientLimits clients) {
-        /// What the appends of one address may hold together: its share, but never less than the largest request needs.
+        /// Returns the memory limit for one address's appends: its share, but at least enough for the largest request.
         public long requestMemoryBytesPerAddress() {
             long share = requestMemoryBytes * clients.requestMemoryPercentPerAddress() / 100;
             return Math.max(share, Math.min(maxRequestBytes, requestMemoryBytes));
@@ -274,12 +274,12 @@ public record NodeConfig(
     /// Bounds on each consumer group.
     public record GroupLimits(int membersMax, int sessionMillisMin, int sessionMillisMax, Duration offsetsRetention) {}
 
-    /// Bounds on what clients take, all together or those at one address.
+    /// Limits on clients, in total and per address.
     ///
-    /// @param connectionsMax open at the port for clients
-    /// @param connectionsPerAddressMax of these
+    /// @param connectionsMax the open connections of all clients
+    /// @param connectionsPerAddressMax the open connections from one address
     /// @param callsPerAddressMax calls that the clients at one address may have open, streams among them
-    /// @param requestMemoryPercentPerAddress of the memory for requests; 100: no bound
+    /// @param requestMemoryPercentPerAddress one address's share of the request memory; 100: no limit
     public record ClientLimits(
             int connectionsMax,
             int connectionsPerAddressMax,
@@ -288,18 +288,18 @@ public record NodeConfig(
 
     /// Where and how a broker keeps its partitions' logs.
     ///
-    /// @param directories that the partitions are spread over, at least one
+    /// @param directories the data directories, at least one
     /// @param recoveryThreads logs opened at the same time
     /// @param sync how they are made durable
-    /// @param watermarkCheckpointInterval how often the high watermarks are noted
-    /// @param replicaLagMax who was not caught up for longer leaves the in-sync set
+    /// @param watermarkCheckpointInterval how often the high watermarks are saved
+    /// @param replicaLagMax how long a follower may lag before it leaves the in-sync set
     /// @param cleaner how logs are compacted
-    /// @param reassignmentBytesPerSecond what is sent at most to replicas that are being added; empty: no bound
+    /// @param reassignmentBytesPerSecond the rate limit for sending to replicas that are being added; empty: none
     /// @param directoryMoveBytesPerSecond replaces that rate for moves between directories, if it is present
-    /// @param diskReserveBytes what producers leave free on the disk of each directory
-    /// @param metricsPerPartition whether the size of each is told, beside the topics'
-    /// @param groupLag how finely the lag of groups is told
-    /// @param groupLagInterval how often it is looked up
+    /// @param diskReserveBytes the space that producers must leave free on each directory's disk
+    /// @param metricsPerPartition whether metrics report partition sizes as well as topic sizes
+    /// @param groupLag the granularity of the group lag metrics
+    /// @param groupLagInterval how often group lag is measured
     /// @param producerExpiration how long a partition remembers an idle producer
     public record Logs(
             List<Path> directories,

@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
 /// somebody does not answer                                -> waits: that one may know of a quorum
 /// ```
 public final class BootstrapDecision {
-    /// How to begin.
+    /// How the controller starts.
     public sealed interface Result {
-        /// As one of those who form the quorum.
+        /// The node starts as a founder of the quorum.
         record Forms() implements Result {}
 
-        /// As a node that is to be added.
+        /// The node starts outside the quorum and has to be added.
         record Joins() implements Result {}
 
         /// @param why a sentence for the operator
@@ -37,12 +37,12 @@ public final class BootstrapDecision {
     private final BrokerId self;
     private final Set<BrokerId> others;
     private final Optional<String> partition;
-    /// Who had no metadata when it was asked. That counts from then on: if nobody had any while this node was
-    /// waiting, no quorum can begin without it.
+    /// The founders that have reported having no metadata. Such an answer stays valid: if none had metadata while this
+    /// node was waiting, no quorum can form without it.
     private final Set<BrokerId> empty = new HashSet<>();
 
-    /// @param founders of the quorum, by this node's configuration
-    /// @param partition the folder of one that this node keeps, if it keeps any
+    /// @param founders the quorum's founders according to this node's configuration
+    /// @param partition the directory of any partition that this node stores; empty if it stores none
     public BootstrapDecision(BrokerId self, Set<BrokerId> founders, Optional<String> partition) {
         this.self = self;
         this.partition = partition;
@@ -50,7 +50,7 @@ public final class BootstrapDecision {
         others.remove(self);
     }
 
-    /// @param answers of the other founders, as far as they answered this time
+    /// @param answers the responses of the other founders that answered in this round
     public Result judge(Map<BrokerId, DescribeQuorumResponse> answers) {
         answers.forEach((node, answer) -> {
             if (!hasQuorum(answer)) {
@@ -85,8 +85,8 @@ public final class BootstrapDecision {
         return answer.getLogEnd() > 0;
     }
 
-    /// The active controller does. Another one may lack the newest entries, so it is believed only where the active
-    /// one cannot be asked.
+    /// Returns whether the answer is authoritative, as the active controller's is. Another controller may lack the
+    /// newest entries, so it is trusted only if the active one did not answer.
     private static boolean knowsAll(DescribeQuorumResponse answer, Set<BrokerId> answered) {
         return answer.hasActiveNodeId()
                 && (answer.getActiveNodeId() == answer.getNodeId()

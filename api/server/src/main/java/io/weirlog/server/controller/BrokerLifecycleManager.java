@@ -42,13 +42,13 @@ import org.slf4j.LoggerFactory;
 /// ```
 public final class BrokerLifecycleManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycleManager.class);
-    /// Between two looks at what nothing announces: silence, and another controller's becoming active.
+    /// The interval of polling for a silent controller and for a change of the active controller.
     private static final long LOOK_MILLIS = 50;
     private static final long SILENCE_MILLIS_MIN = 500;
     private static final long SILENCE_MILLIS_MAX = 1_500;
-    /// Two of them fit into the silence.
+    /// The longest heartbeat interval. `SILENCE_MILLIS_MAX` covers two such intervals.
     private static final int INTERVAL_MILLIS_MAX = 600;
-    /// A broker that stops does not wait for controllers that are not there.
+    /// A stopping broker gives up after no controller has answered for this long.
     private static final long GIVE_UP_MILLIS = 1_000;
     private static final Backoff BACKOFF = new Backoff(20, 250);
 
@@ -68,7 +68,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private long nextConnectMillis = nowMillis();
     private int retries;
     private long answeredMillis = nowMillis();
-    /// Whether it was said that no controller answers.
+    /// Whether the current controller outage has been logged.
     private boolean outageTold;
 
     private boolean closed;
@@ -76,7 +76,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     /// The broker that the heartbeats are about. No method may wait for a disk.
     @FunctionalInterface
     public interface Subject {
-        /// Up to which it has followed the metadata and taken its roles.
+        /// Returns the index up to which the broker has applied the metadata and taken its roles.
         long metadataIndex();
 
         default List<DiskDelay> slowDirectories() {
@@ -107,7 +107,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         return epoch;
     }
 
-    /// Completes with the cause if this life of the broker is over; the node must then stop.
+    /// Completes with the cause if the controller ends this incarnation of the broker. The node must then stop.
     public CompletableFuture<Throwable> failure() {
         return failure.copy();
     }
@@ -117,14 +117,14 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         return standing.filter(now -> !now.getFenced()).isPresent();
     }
 
-    /// Waits until the broker is in service; false if the time was not enough.
+    /// Waits until the broker is in service. Returns false on a timeout, a failure or a close.
     public boolean awaitInService(Duration timeout) throws InterruptedException {
         return await(now -> !now.getFenced(), timeout, timeout);
     }
 
-    /// Asks for this broker's leaderships to be moved, and waits until those that can be have been.
+    /// Asks the controller to move this broker's leaderships, and waits until all movable ones have moved.
     ///
-    /// @return false if the time was not enough, or no controller answers
+    /// @return false on a timeout, or if no controller answers
     public boolean drain(Duration timeout) throws InterruptedException {
         wish(BrokerWish.BROKER_WISH_DRAIN);
         return await(BrokerStanding::getMayStop, timeout, Duration.ofMillis(GIVE_UP_MILLIS));
@@ -138,7 +138,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
     private synchronized void wish(BrokerWish next) {
         wish = next;
-        // What was said before was no answer to this.
+        // The last answer applies to the previous wish.
         standing = Optional.empty();
         if (current != null) {
             current.nextBeatMillis = nowMillis();
@@ -146,14 +146,14 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
     }
 
-    /// Heartbeats and new connections are not late by a look.
+    /// Schedules an extra check, so that a heartbeat or reconnect does not wait for the next poll.
     private synchronized void checkIn(long millis) {
         if (!closed) {
             var _ = timer.schedule(this::check, millis, TimeUnit.MILLISECONDS);
         }
     }
 
-    /// @param silenceMax gives up earlier, after no controller has answered for so long
+    /// @param silenceMax the wait ends early once no controller has answered for this long
     private synchronized boolean await(Predicate<BrokerStanding> condition, Duration timeout, Duration silenceMax)
             throws InterruptedException {
         long begun = nowMillis();
@@ -185,7 +185,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                         .active()
                         .filter(active -> !active.equals(life.node))
                         .isPresent()) {
-            // The quorum knows sooner than a silent connection tells, and the new one waits for a moment only.
+            // The quorum shows the change before the stream times out, and the new controller waits only briefly.
             life.cancel("another controller is active");
             broken(life, "another one is active");
         } else if (now - life.heardMillis > life.silenceMillisMax) {
@@ -196,7 +196,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
     }
 
-    /// Once when it begins, and once when it is over.
+    /// Logs the start of an outage once. `stands` logs its end.
     private void tellOutage() {
         var outage = controllers.outage();
         if (outage.isPresent() && !outageTold) {
@@ -251,7 +251,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         timer.shutdownNow();
     }
 
-    /// One stream to one controller. Its fields are guarded by the broker's life.
+    /// One stream to one controller. The enclosing manager's monitor guards its fields.
     private final class HeartbeatStream implements ClientResponseObserver<HeartbeatRequest, HeartbeatResponse> {
         private final BrokerId node;
         private long heardMillis;
@@ -271,7 +271,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         void beat(long now) {
             var open = call;
-            // Until the answer says when; an answer that is lost is made up for by silence.
+            // The answer sets the actual time. If the answer is lost, the silence timeout causes a reconnect.
             nextBeatMillis = now + SILENCE_MILLIS_MAX;
             if (open != null) {
                 open.onNext(HeartbeatRequest.newBuilder()
@@ -325,11 +325,11 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             }
             answeredMillis = heardMillis;
             controllers.answered();
-            // A controller with a long session asks for fewer, and would seem to be silent in between.
+            // Cap the interval: with a long session timeout the controller would seem silent between heartbeats.
             int interval = Math.clamp(now.getNextHeartbeatMillis(), 1, INTERVAL_MILLIS_MAX);
             nextBeatMillis = heardMillis + interval;
             checkIn(interval);
-            // Two and a half heartbeats: before a controller that takes over at once has lost its patience.
+            // Reconnect after 2.5 intervals, before a controller that took over at once stops waiting for us.
             silenceMillisMax = Math.clamp(interval * 5L / 2, SILENCE_MILLIS_MIN, SILENCE_MILLIS_MAX);
             retries = 0;
             if (standing.isPresent() && standing.get().getFenced() != now.getFenced()) {

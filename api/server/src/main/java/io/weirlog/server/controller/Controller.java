@@ -62,11 +62,11 @@ public final class Controller implements Submitter, AutoCloseable {
     private final LateReplicas late;
     private final LogElector elector;
     private final Map<Long, StreamObserver<HeartbeatResponse>> streams = new HashMap<>();
-    /// In which this node is the active controller.
+    /// The term in which this node is the active controller; empty while it is not.
     private OptionalLong term = OptionalLong.empty();
     private long nextStream;
 
-    /// @param quorum makes one attempt with this node's own member
+    /// @param quorum submits a command once, through this node's own quorum member
     public Controller(
             Supplier<QuorumRole> role,
             Submitter quorum,
@@ -150,8 +150,8 @@ public final class Controller implements Submitter, AutoCloseable {
         return new Stream(id);
     }
 
-    /// Makes one attempt to get a command into the log. A registration that would take a living broker's place is
-    /// refused before. The cancel of a drain is deferred if the broker cannot serve.
+    /// Makes one attempt to append a command to the log. A registration that would replace a live broker is refused
+    /// first. Cancelling a drain is deferred if the broker cannot serve.
     @Override
     public CompletableFuture<Submission> submit(byte[] command) {
         MetadataCommand decoded;
@@ -222,7 +222,7 @@ public final class Controller implements Submitter, AutoCloseable {
         }
     }
 
-    /// Becomes what the quorum's member is.
+    /// Activates or deactivates this controller to match the role of this node's quorum member.
     private void followRole() {
         var own = role.get();
         var now = own instanceof QuorumRole.Active leads ? OptionalLong.of(leads.term()) : OptionalLong.empty();
@@ -308,7 +308,7 @@ public final class Controller implements Submitter, AutoCloseable {
             return;
         }
         var leaving = late.heard(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.disks());
-        // All leaders hear of the bar before they see the replicas leave, or they would take them back.
+        // Send the bar to all leaders before the replicas leave the in-sync sets, or they would add them back.
         tellBarred(leaving.isEmpty() ? List.of(answers) : streams.values());
         if (leaving.isEmpty()) {
             return;
@@ -316,7 +316,7 @@ public final class Controller implements Submitter, AutoCloseable {
         LOG.warn("a disk of broker {} is slow: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
         var command =
                 new MetadataCommand.AlterIsr(new RequestId(UUID.randomUUID()), beat.broker(), beat.epoch(), leaving);
-        // Whatever comes of it, the next heartbeat shows what is left to do.
+        // The result is ignored, because the next heartbeat shows any remaining work.
         var _ = attempt(command).thenRun(() -> execute(() -> late.proposalEnded(beat.broker())));
     }
 
@@ -345,8 +345,8 @@ public final class Controller implements Submitter, AutoCloseable {
 
     private void propose(String what, MetadataCommand command, List<BrokerId> brokers) {
         LOG.info("{}", what);
-        // One attempt, with this node's own member: what was decided here must not reach the log of a later term by
-        // another controller. Whoever is active then decides anew.
+        // Submit once, through this node's own member: this decision must not reach the log of a later term through
+        // another controller. The next active controller decides again.
         var _ = attempt(command).thenAccept(submission -> {
             switch (submission) {
                 case Submission.Answered(MetadataReply.Rejected(var _, var message)) ->
@@ -360,7 +360,7 @@ public final class Controller implements Submitter, AutoCloseable {
         });
     }
 
-    /// One without an answer must have an end: nothing else is proposed for the same brokers until then.
+    /// Submits the command with a timeout, because nothing else is proposed for the same brokers until it completes.
     private CompletableFuture<Submission> attempt(MetadataCommand command) {
         return quorum.submit(CommandCodec.encode(command))
                 .copy()
@@ -387,7 +387,7 @@ public final class Controller implements Submitter, AutoCloseable {
                 }));
     }
 
-    /// A stream that is gone already is told so by its own transport.
+    /// Only logs a failure, because the transport reports a broken stream itself.
     private static void send(StreamObserver<HeartbeatResponse> answers, HeartbeatResponse answer) {
         try {
             answers.onNext(answer);

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// `weirlog.internal.v1.ControllerService`: translates.
+/// Implements `weirlog.internal.v1.ControllerService` by translating its messages and delegating.
 public final class ControllerApi extends ControllerServiceGrpc.ControllerServiceImplBase {
 
     private final NodeIdentity identity;
@@ -39,7 +39,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
     private final CallerHistories histories;
     private final Supplier<CompletableFuture<Long>> newestIndex;
 
-    /// @param newestIndex up to which the metadata are, if this node is the active controller
+    /// @param newestIndex supplies the newest metadata index, if this node is the active controller
     public ControllerApi(
             NodeIdentity identity,
             Controllers controllers,
@@ -206,7 +206,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
             return;
         }
         if (!controllers.isVoter()) {
-            // Two who are no voters might follow each other, and nobody would know that nothing is new.
+            // Two non-voters could follow each other and never notice that their metadata are stale.
             FeedServer.refuse(response);
             return;
         }

@@ -20,21 +20,21 @@ import java.util.stream.Collectors;
 
 /// The controllers' addresses, and which of them is the active one as far as is known here. Thread-safe.
 ///
-/// A node finds the controllers that its configuration names, and those that made themselves known in the metadata. For
-/// one that is both, the configuration counts: it may name a way that only this node can go.
+/// Addresses come from the configuration and from the controllers' registrations in the metadata. The configuration
+/// takes precedence, because it may name a route that is specific to this node.
 public final class Controllers implements MetadataListener {
     /// The listener, among the endpoints of a controller, that other nodes call.
     public static final String INTERNAL_LISTENER = "internal";
 
-    /// Shorter than that, they may only be electing another leader.
+    /// A shorter silence may be only a leader election.
     static final Duration OUTAGE_MIN = Duration.ofSeconds(5);
-    /// A node that was not seen to look for so long stood still itself.
+    /// A longer gap between two checks means that this process was paused.
     private static final Duration LOOK_MAX = Duration.ofSeconds(1);
 
     private final BrokerId self;
     private final Map<BrokerId, Endpoint> configured;
     private Map<BrokerId, Endpoint> registered = Map.of();
-    /// Of this node's own member of the quorum, if it has one.
+    /// The role of this node's quorum member, if it has one.
     private final Optional<Supplier<QuorumRole>> role;
 
     private Optional<BrokerId> told = Optional.empty();
@@ -43,12 +43,12 @@ public final class Controllers implements MetadataListener {
     private long answeredNanos;
     private long lookedNanos;
 
-    /// @param configured where each controller that this node was told of listens for nodes
+    /// @param configured the internal address of each configured controller
     public Controllers(BrokerId self, Map<BrokerId, Endpoint> configured, Optional<Supplier<QuorumRole>> role) {
         this(self, configured, role, System::nanoTime);
     }
 
-    /// @param nanos a clock that only goes forward
+    /// @param nanos a monotonic clock
     Controllers(
             BrokerId self,
             Map<BrokerId, Endpoint> configured,
@@ -62,7 +62,7 @@ public final class Controllers implements MetadataListener {
         this.lookedNanos = answeredNanos;
     }
 
-    /// The active controller, if it is known. A voter knows from its quorum; others from what they were told.
+    /// Returns the active controller, if known. A voter asks its quorum member; other nodes use the latest hint.
     public Optional<BrokerId> active() {
         return role.map(own -> active(own.get())).orElseGet(this::told);
     }
@@ -76,12 +76,12 @@ public final class Controllers implements MetadataListener {
         };
     }
 
-    /// Whether this node knows by its own member who is active.
+    /// Returns whether this node is a voter, and so learns the active controller from its own quorum member.
     boolean isVoter() {
         return role.isPresent() && !(role.get().get() instanceof QuorumRole.NotVoter);
     }
 
-    /// `id` if it is that of a controller.
+    /// Returns `id` if it belongs to a known controller.
     synchronized Optional<BrokerId> known(BrokerId id) {
         return find(id).map(_ -> id);
     }
@@ -121,12 +121,12 @@ public final class Controllers implements MetadataListener {
         return told;
     }
 
-    /// Somebody said who is active.
+    /// Records another node's hint about the active controller.
     synchronized void tell(Optional<BrokerId> active) {
         told = active.flatMap(this::known);
     }
 
-    /// `node` did not answer, or does not know.
+    /// Drops the hint if it names `node`, which did not answer or is not active.
     synchronized void failed(BrokerId node) {
         if (told.equals(Optional.of(node))) {
             told = Optional.empty();
@@ -138,8 +138,8 @@ public final class Controllers implements MetadataListener {
         answeredNanos = nanos.getAsLong();
     }
 
-    /// For how long no active controller has answered. To be called at least once a second by who looks for one:
-    /// the time in which this process stood still is no silence of theirs.
+    /// Returns how long no active controller has answered. A node that is searching for one must call this at least
+    /// once a second: a longer gap counts as a pause of this process, and is subtracted.
     private synchronized long silentNanos() {
         long now = nanos.getAsLong();
         long gap = now - lookedNanos;
@@ -150,8 +150,8 @@ public final class Controllers implements MetadataListener {
         return now - answeredNanos;
     }
 
-    /// Who cannot be reached, and for how long; empty while an active controller answers, or may be there again
-    /// soon.
+    /// Returns a message that names the unreachable controllers and the outage's duration. It is empty while an active
+    /// controller answers, or the silence is shorter than `OUTAGE_MIN`.
     public Optional<String> outage() {
         long silentNanos = silentNanos();
         if (isVoter() && active().isPresent()) {
@@ -169,12 +169,12 @@ public final class Controllers implements MetadataListener {
                         .formatted(names, TimeUnit.NANOSECONDS.toSeconds(silentNanos)));
     }
 
-    /// The active controller, or else one that may know it: each in its turn.
+    /// Returns the active controller if known, otherwise the next controller in round-robin order.
     BrokerId candidate() {
         return active().orElseGet(this::next);
     }
 
-    /// One controller after the other; this node itself only if there is no other.
+    /// Returns the next controller in round-robin order. Skips this node unless it is the only one.
     synchronized BrokerId next() {
         var ids = new TreeSet<>(configured.keySet());
         ids.addAll(registered.keySet());
@@ -186,15 +186,15 @@ public final class Controllers implements MetadataListener {
         return all.get(turn);
     }
 
-    /// This node listens there, which counts if it is a controller.
+    /// Records this node's own internal address, if it is a controller.
     public synchronized void listening(Endpoint own) {
         if (role.isPresent()) {
             configured.put(self, own);
         }
     }
 
-    /// Where each controller listens for nodes, in the order of their ids: those that the metadata name, once they are
-    /// known, for the configuration may name some that were removed since.
+    /// Returns each controller's internal address, ordered by id. Once the metadata list controllers, only those are
+    /// included, because the configuration may still name removed ones.
     public synchronized Map<BrokerId, Endpoint> addresses() {
         var all = new TreeMap<>(configured);
         all.putAll(registered);

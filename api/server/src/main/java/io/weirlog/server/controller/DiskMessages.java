@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Translates what heartbeats and their answers say of slow disks. Entries that make no sense are skipped.
+/// Converts the slow-disk fields of heartbeats and their responses. Invalid entries are skipped.
 final class DiskMessages {
 
     private DiskMessages() {}

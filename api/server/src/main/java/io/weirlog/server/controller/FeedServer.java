@@ -38,8 +38,8 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends the metadata to nodes that follow them. Each follower is sent what it needs next whenever its transport has
-/// room, so a slow one holds nothing but its own snapshot.
+/// Streams the metadata to nodes that follow them. A follower gets its next update whenever its transport is ready, so
+/// a slow follower retains only its own snapshot.
 public final class FeedServer implements MetadataListener, AutoCloseable {
     static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(500);
 
@@ -50,7 +50,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     private static final int EVENTS_A_MESSAGE_MAX = 500;
 
     private final ScheduledExecutorService thread = Timers.named("weirlog-feed");
-    /// Held for moments: by the feed that adds and the thread that sends.
+    /// Guards `recent`. The feed's thread and the sending thread hold it only briefly.
     private final ReentrantLock lock = new ReentrantLock();
 
     private final RecentChanges recent = new RecentChanges(EVENTS_KEPT_MAX);
@@ -59,10 +59,10 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     private final BooleanSupplier informed;
     private final MetadataFeed.Subscription subscription;
 
-    /// One who follows; used by the sending thread.
+    /// The state of one following node, used by the sending thread.
     private static final class Follower {
         final ServerCallStreamObserver<FollowMetadataResponse> call;
-        /// Parts of what was taken from [RecentChanges] and is not sent yet.
+        /// The unsent messages of the update last taken from [RecentChanges].
         final Deque<FollowMetadataResponse> parts = new ArrayDeque<>();
         long known;
         /// The position of the follower, until this history is known to contain it.
@@ -75,15 +75,15 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         }
     }
 
-    /// @param informed whether this node hears what is new. While it does not, its followers hear nothing of it
-    ///     either, and go to another controller.
+    /// @param informed whether this node is receiving metadata updates. While it is not, it sends no heartbeats, so its
+    ///     followers switch to another controller.
     public FeedServer(MetadataFeed feed, BooleanSupplier informed) {
         this.informed = informed;
         var _ = Scheduler.every(HEARTBEAT_INTERVAL, thread, "metadata-heartbeats", this::heartbeat);
         subscription = feed.subscribe(this);
     }
 
-    /// @param known the follower has the metadata up to there; 0 for nothing
+    /// @param known the follower's metadata index, or 0 if it has none
     /// @param position of those metadata. A follower of another history gets no change (M5)
     void follow(long known, Optional<HistoryPosition> position, ServerCallStreamObserver<FollowMetadataResponse> call) {
         if (followers.size() >= FOLLOWERS_MAX) {
@@ -138,7 +138,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         }
     }
 
-    /// Takes what the follower needs next; false if it has everything.
+    /// Queues the follower's next snapshot or change. Returns false if there is nothing to send.
     private boolean take(Follower follower) {
         Next next;
         lock.lock();
@@ -190,7 +190,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         follower.known = index;
     }
 
-    /// Sends everyone to another controller: this one hears of nothing any more.
+    /// Ends all streams so that followers switch to another controller, because this node gets no more updates.
     public void end() {
         subscription.close();
         execute(() -> {

@@ -11,13 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Those who wait until this node's metadata have come to an index.
+/// Lets callers wait until this node's metadata reach an index.
 public final class IndexWaiters implements MetadataListener {
     private final Executor executor;
     private final TreeMap<Long, List<CompletableFuture<Void>>> waiting = new TreeMap<>();
     private long index;
 
-    /// @param executor completes them: the feed's thread must not be blocked
+    /// @param executor completes the futures, because the feed's thread must not block
     public IndexWaiters(Executor executor) {
         this.executor = executor;
     }
@@ -38,7 +38,7 @@ public final class IndexWaiters implements MetadataListener {
         });
     }
 
-    /// A node that is cut off hears of nothing, while more and more wait.
+    /// Removes timed-out waiters, which would otherwise accumulate on a node that is cut off from the controllers.
     private void forget(long wanted) {
         synchronized (waiting) {
             waiting.computeIfPresent(wanted, (_, waiters) -> {

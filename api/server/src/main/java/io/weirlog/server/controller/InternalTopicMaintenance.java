@@ -29,7 +29,7 @@ public final class InternalTopicMaintenance implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("weirlog-internal-topics").factory());
 
-    /// @param quorum makes one attempt with this node's own member
+    /// @param quorum submits a command once, through this node's own quorum member
     public InternalTopicMaintenance(Supplier<QuorumRole> role, Submitter quorum, MetadataFeed feed, Duration interval) {
         this.role = role;
         this.quorum = quorum;

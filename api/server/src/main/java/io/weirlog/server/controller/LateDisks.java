@@ -92,7 +92,7 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
         executor.execute(() -> broker.bar(bar.get().replicas()));
     }
 
-    /// To be called after each look at the directories.
+    /// Expires the bar and bypasses late directories. Call it after each check of the directories.
     public void tick() {
         var current = bar.get();
         if (nowMillis.getAsLong() >= current.untilMillis() && bar.compareAndSet(current, Bar.NONE)) {

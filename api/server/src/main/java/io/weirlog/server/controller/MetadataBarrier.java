@@ -50,8 +50,8 @@ public final class MetadataBarrier {
         this.own = own;
     }
 
-    /// Completes once this node has followed the metadata to where they were when this was called. Fails if nobody
-    /// knows that, or it takes too long.
+    /// Completes once this node has all metadata changes that were acknowledged before this call. Fails if no active
+    /// controller answers, or on a timeout.
     public CompletableFuture<Void> reached() {
         CompletableFuture<Long> answer;
         synchronized (this) {
@@ -74,7 +74,7 @@ public final class MetadataBarrier {
             answer = next;
             next = null;
         }
-        // Without an end, all who come later would wait behind this question.
+        // Without a timeout, a hung request would block all later callers.
         var _ = ask(CALLS_MAX)
                 .orTimeout(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((index, failure) -> {
@@ -116,7 +116,7 @@ public final class MetadataBarrier {
         try {
             var stub = ControllerServiceGrpc.newStub(connections.channel(controllers.address(node)))
                     .withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS);
-            // The client's call that is being served may end before: others wait for the answer, too.
+            // Use the root context: the current client call may end early, and other callers share this answer.
             Context.ROOT.run(() -> stub.metadataIndex(request, new StreamObserver<>() {
                 @Override
                 public void onNext(MetadataIndexResponse response) {

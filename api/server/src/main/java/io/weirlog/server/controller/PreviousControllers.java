@@ -8,12 +8,12 @@ final class PreviousControllers {
     private long sinceMillis;
     private OptionalLong lastMillis = OptionalLong.empty();
 
-    /// @param sessionMillis of a broker; within a third of it nearly all find an active controller
+    /// @param sessionMillis the brokers' session timeout; nearly all find an active controller within a third of it
     PreviousControllers(long sessionMillis) {
         this.sessionMillis = sessionMillis;
     }
 
-    /// One is active now, this controller or another one.
+    /// Records that a controller is active now, on this node or another.
     void seen(long nowMillis) {
         if (!isRecent(nowMillis)) {
             sinceMillis = nowMillis;

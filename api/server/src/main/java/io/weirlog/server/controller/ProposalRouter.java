@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Brings a command to the active controller, wherever that is.
+/// Routes a command to the active controller, on this node or another.
 public final class ProposalRouter implements Submitter {
-    /// Of one attempt; an active controller that does not answer in time may not be active any more.
+    /// The timeout of one attempt. A controller that does not answer in time may no longer be active.
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
 
     private final NodeIdentity identity;
@@ -54,12 +54,12 @@ public final class ProposalRouter implements Submitter {
                     new Submission.NotAppended("no active controller is known right now"));
         }
         var bytes = UnsafeByteOperations.unsafeWrap(command);
-        // A controller hands over to the active one only: whom it knows not to be it would pass it on once more.
+        // A voter sends only to the active controller, and marks the request as relayed to prevent a further hop.
         return send(active.orElseGet(controllers::candidate), bytes, controllers.isVoter())
                 .thenApply(ProposalMessages::submission);
     }
 
-    /// Passes on what another node has proposed here.
+    /// Forwards another node's proposal to the active controller.
     CompletableFuture<ProposeResponse> passOn(BrokerId active, ByteString command) {
         return send(active, command, true);
     }

@@ -23,7 +23,7 @@ public final class ReadYourWritesClient implements MetadataClient {
     private final IndexWaiters waiters;
     private final IntSupplier featureLevel;
 
-    /// @param featureLevel that the cluster works at, as far as this node has heard
+    /// @param featureLevel supplies the cluster's feature level as this node knows it
     public ReadYourWritesClient(MetadataClient client, IndexWaiters waiters, IntSupplier featureLevel) {
         this.client = client;
         this.waiters = waiters;
@@ -35,8 +35,7 @@ public final class ReadYourWritesClient implements MetadataClient {
         if (refusal(command).isEmpty()) {
             return client.propose(command).thenCompose(this::shown);
         }
-        // The level may have risen without this node having heard of it yet: a command that changes nothing tells
-        // where the metadata are.
+        // This node may not have seen a raised level yet. Propose a no-op to catch up, then check again.
         return client.propose(new MetadataCommand.CheckState(new RequestId(UUID.randomUUID()), Optional.empty()))
                 .thenCompose(this::shown)
                 .thenCompose(_ -> refusal(command)

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The metadata of a node that is no voter: follows a controller, and another one when that falls silent. Goes on from
-/// where it is wherever that is possible.
+/// The metadata feed of a non-voter. It follows one controller, and switches to another when that one falls silent. It
+/// resumes from its current index where possible.
 public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteFeed.class);
     private static final Duration SILENCE_MAX = FeedServer.HEARTBEAT_INTERVAL.multipliedBy(5);
@@ -51,7 +51,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private final LocalFeed feed;
     private final ScheduledExecutorService watch = Timers.named("weirlog-follow");
 
-    /// The stream in use; what an earlier one still brings is ignored. Guarded by `this`.
+    /// The stream in use. Messages from earlier streams are ignored. Guarded by `this`.
     private @Nullable Following current;
 
     private MetadataState state;
@@ -61,7 +61,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
     private long notBeforeNanos = System.nanoTime();
     private boolean closed;
 
-    /// @param feed where to publish; goes on from its image, and is closed with this
+    /// @param feed receives the updates, starting from its current image; it is closed with this object
     public RemoteFeed(NodeIdentity identity, Controllers controllers, NodeConnections connections, LocalFeed feed) {
         this.identity = identity;
         this.controllers = controllers;
@@ -119,7 +119,7 @@ public final class RemoteFeed implements MetadataFeed, AutoCloseable {
         }
     }
 
-    /// While there is no controller, another one is tried all the time.
+    /// Logs the first failure and then one a minute, because retries never stop during an outage.
     private void tellEnd(BrokerId node, String reason) {
         long now = System.nanoTime();
         if (failures == 1) {

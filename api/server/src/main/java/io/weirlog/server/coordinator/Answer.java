@@ -1,13 +1,13 @@
 package io.weirlog.server.coordinator;
 
-/// What comes of a request to this broker's own coordinators.
+/// The outcome of a request to one of this broker's coordinators.
 ///
-/// @param <R> what requests are answered with
+/// @param <R> the reply type
 public sealed interface Answer<R> {
-    /// The coordinator's reply, which may be a refusal. What it rests on is committed.
+    /// The coordinator's reply, which may be a refusal. The records that it depends on are committed.
     record Given<R>(R reply) implements Answer<R> {}
 
-    /// This broker does not coordinate what was asked for: ask the partition's leader. If it did when it was asked, the
-    /// request may have been carried out.
+    /// This broker is not the coordinator: ask the partition's leader. If it was the coordinator when the request
+    /// arrived, the request may have taken effect.
     record NotCoordinator<R>() implements Answer<R> {}
 }

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the machine of one partition while this broker leads it in one leader epoch: loads it from the log, appends
-/// what it decides, and gives an answer when what it rests on is committed in this epoch (G2).
+/// Runs the state machine of one partition while this broker leads it in one leader epoch. It loads the machine from
+/// the log, appends the machine's records, and answers a request once the records that the answer depends on are
+/// committed in this epoch (G2).
 ///
 /// | From | Event | To |
 /// |---|---|---|
@@ -33,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /// | following | this broker has the metadata that the records were made with | answering |
 /// | any | an append failed, the epoch is over, the machine contradicts itself | ended |
 ///
-/// Whoever is told that there is no coordinator here asks again: an ended one is followed by another one, here or
-/// elsewhere. Everything happens on one sequential executor.
+/// A caller that gets `NotCoordinator` retries, because an ended coordinator is replaced, on this broker or another.
+/// All work runs on one sequential executor; each task on it is a "turn".
 final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
@@ -50,21 +51,21 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     private final CoordinatorMachine<Q, R> machine;
     private final CoordinatorMemory.Lease memory;
     private final TickTimer ticks = new TickTimer(this::after, this::tick);
-    /// Once the machine is loaded.
+    /// Null until the machine is loaded.
     private volatile @Nullable Active<R> active;
     private volatile Unready unready;
     private volatile boolean ended;
 
     private record Active<R>(EpochLog log, PendingAnswers<R> answers) {}
 
-    /// Why a coordinator does not answer, and since when; empty text if it does.
+    /// Why a coordinator is not ready, and since when. `why` is empty once it is ready.
     record Unready(long sinceNanos, String why) {
         boolean isOver() {
             return why.isEmpty();
         }
     }
 
-    /// @param metadata the newest that this broker knows
+    /// @param metadata supplies this broker's newest image
     /// @param unreadySinceNanos since when the partition has had no coordinator that answers
     /// @param onEnd called once, on any thread, when this coordinator has ended
     Coordinator(
@@ -90,12 +91,12 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         return leadership;
     }
 
-    /// The partition as people know it, such as `__offsets-3`.
+    /// Returns the partition's display name, such as `__offsets-3`.
     private String name() {
         return kind.topic().name() + "-" + leadership.partition().partition();
     }
 
-    /// Any thread.
+    /// May be called from any thread.
     boolean hasEnded() {
         return ended;
     }
@@ -120,7 +121,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         inTurn(this::loadWhenLeading);
     }
 
-    /// Any thread.
+    /// May be called from any thread.
     void topicsChanged() {
         inTurn(() -> {
             var current = active;
@@ -130,7 +131,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         });
     }
 
-    /// Any thread.
+    /// May be called from any thread.
     CompletableFuture<Answer<R>> ask(Q request) {
         var before = active;
         if (before != null && before.answers().isFull() && !kind.isUrgent(request)) {
@@ -155,7 +156,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         return answer;
     }
 
-    /// Its records would only pile up, and hold back the answers to others.
+    /// Returns whether commits are stuck. More records would then only pile up and delay the answers to other requests.
     private boolean cannotCommit(Active<R> current) {
         return current.log().isStalled() || dependencies.partitions().isUnderMinInSync(leadership.partition());
     }
@@ -209,7 +210,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         followMetadata(loaded);
     }
 
-    /// The records may have been made with metadata that this broker has not followed yet.
+    /// Becomes ready once this broker's metadata are at least as new as those that the records were written with.
     private void followMetadata(Active<R> current) {
         var image = metadata.get();
         step(current, new CoordinatorEvent.TopicsChanged<>(now(), image));
@@ -230,7 +231,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         }
     }
 
-    /// Completes in turn.
+    /// Checks that this broker still leads. The future completes on the sequential executor.
     private CompletableFuture<Boolean> confirmLeader() {
         return dependencies
                 .partitions()
@@ -303,7 +304,8 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         });
     }
 
-    /// Whoever waits here would wait for ever, and nobody else would coordinate this partition.
+    /// Ends this coordinator if the action throws. Otherwise pending requests would wait forever, and no new
+    /// coordinator would take over the partition.
     private void runOrEnd(Runnable action) {
         try {
             action.run();

@@ -8,17 +8,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// What sets one kind of coordinators apart from the others on the same broker.
+/// The behaviour that is specific to one kind of coordinator, such as groups or transactions.
 ///
-/// @param <Q> what they can be asked
-/// @param <R> what they answer, refusals among it
+/// @param <Q> the request type
+/// @param <R> the reply type, which includes refusals
 public interface CoordinatorKind<Q, R> {
-    /// Where their records lie. No two kinds have the same.
+    /// Returns the internal topic that stores this kind's records. Each kind has its own.
     CoordinatorTopic topic();
 
     Subject subject();
 
-    /// One without any record.
+    /// Creates an empty state machine.
     CoordinatorMachine<Q, R> newMachine(MemoryBudget memory);
 
     /// The heap for all machines of this kind, if the broker leads all partitions.
@@ -26,19 +26,20 @@ public interface CoordinatorKind<Q, R> {
         return Long.MAX_VALUE;
     }
 
-    /// Refuses what is asked of a coordinator that does not answer yet.
+    /// Returns the refusal of a coordinator that is not ready yet.
     ///
-    /// @param since how long that has been so
+    /// @param since how long it has been unready
     /// @param why what it waits for
     R loading(Duration since, String why);
 
-    /// Refuses what is asked of a coordinator that has `requestsMax` requests under way.
+    /// Returns the refusal of a coordinator that already has `requestsMax` requests in flight.
     R busy(int requestsMax);
 
     /// Whether the request is refused while nothing can be committed. Others are carried out, and their answers wait.
     boolean needsCommit(Q request);
 
-    /// Whether the request is taken however many are under way, since these wait for it. There must be few of the kind.
+    /// Returns whether the request is exempt from the limit on requests in flight, because those requests wait for it.
+    /// Urgent requests must be few.
     default boolean isUrgent(Q request) {
         return false;
     }
@@ -49,29 +50,29 @@ public interface CoordinatorKind<Q, R> {
         return false;
     }
 
-    /// Refuses such a request: the client should try again later.
+    /// Returns the retriable refusal for a request that needs a commit while nothing can be committed.
     R cannotCommit();
 
-    /// What a client is told if the reply is a refusal; empty if it is none.
+    /// Returns the error for the client if the reply is a refusal, otherwise empty.
     ///
-    /// @param id of what was asked for, as the client named it
+    /// @param id the id that the client gave, such as a group id
     Optional<Problem> refusal(R reply, String id);
 
-    /// Comes with each change of the metadata, before any machine hears of it: to prepare once what all machines need.
+    /// Prepares data that all machines share. Called for each metadata change, before any machine sees it.
     ///
     /// @param topicsChanged false if topics and their partition counts are as they were
     default void follow(MetadataImage image, boolean topicsChanged) {}
 
-    /// A coordinator has begun to answer. Comes once in its life, in its turn, which must not be held up: for whoever
-    /// carries out what the machine decides.
+    /// Called once when a coordinator becomes ready, so that the kind can start carrying out the machine's decisions.
+    /// It runs on the coordinator's executor and must not block.
     ///
-    /// @param coordinator asks this very one, and hears that there is none once its life is over
+    /// @param coordinator sends a request to this instance, which answers `NotCoordinator` once it has ended
     default void began(Function<Q, CompletableFuture<Answer<R>>> coordinator) {}
 
-    /// What is coordinated, in the words of messages.
+    /// The names that messages use for the coordinated entities.
     ///
     /// @param one such as `group`
     /// @param many such as `groups`
-    /// @param idKey of its id in the metadata of problems, such as `group_id`
+    /// @param idKey the key of the entity's id in a problem's metadata, such as `group_id`
     record Subject(String one, String many, String idKey) {}
 }

@@ -6,33 +6,32 @@ import io.weirlog.metadata.codec.MalformedRecordException;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/// The state that lies in one partition of an internal topic, and what is decided about it. Used by one thread at a
-/// time.
+/// The state machine of one partition of an internal topic. Used by one thread at a time.
 ///
-/// The state changes by records alone, the same way in a step as in a replay. What a machine remembers besides dies
-/// with it. One that throws an [io.weirlog.common.InvariantViolation] contradicts itself: it is given up, and another
-/// one is loaded.
+/// Only records change the durable state, and they do so identically in a step and in a replay. All other state is lost
+/// with the machine. A machine that throws an [io.weirlog.common.InvariantViolation] is discarded, and a new one is
+/// loaded.
 ///
-/// @param <Q> what it can be asked
-/// @param <R> what it answers, refusals among it
+/// @param <Q> the request type
+/// @param <R> the reply type, which includes refusals
 public interface CoordinatorMachine<Q, R> {
-    /// Takes in a record of the log: all of them in order, before anything else.
+    /// Applies one record of the log. All records are replayed in order before the first step.
     ///
     /// @throws MalformedRecordException if this version does not know it; the partition has no coordinator then
     void replay(KeyedRecord record) throws MalformedRecordException;
 
     Decision<R> step(CoordinatorEvent<Q> event);
 
-    /// The coordinator has begun to answer. Called once, for a machine whose effects have results.
+    /// Called once when the coordinator becomes ready. A machine uses it to receive the results of its effects.
     ///
     /// @param inbox takes requests for this very machine, from any thread, and drops their replies
     default void began(Consumer<Q> inbox) {}
 
-    /// When a [CoordinatorEvent.Tick] is due, by the monotonic clock; empty if none is. Asked after each step.
+    /// Returns when the next [CoordinatorEvent.Tick] is due on the monotonic clock, if any. Called after each step.
     OptionalLong nextTickMillis();
 
-    /// The index of the metadata that the machine's records were made with, as long as it has seen only older ones:
-    /// until this broker has followed them so far, nobody is answered.
+    /// Returns the metadata index that the machine's records were written with, while the machine has seen only older
+    /// metadata. The coordinator serves no request until this broker reaches that index.
     default OptionalLong metadataIndexNeeded() {
         return OptionalLong.empty();
     }

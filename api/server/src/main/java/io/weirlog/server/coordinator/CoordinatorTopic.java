@@ -15,21 +15,21 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
-/// The internal topic of one kind of coordinators: compacted, and made when it is first needed.
+/// The compacted internal topic of one kind of coordinator. It is created on first use.
 ///
 /// @param name one of [io.weirlog.server.InternalTopics]: clients do not write to them
-/// @param partitions that it is made with
-/// @param configs that this kind needs besides compaction and `min.insync.replicas`
+/// @param partitions the partition count at creation
+/// @param configs the configs that this kind needs besides compaction and `min.insync.replicas`
 public record CoordinatorTopic(String name, int partitions, Map<String, String> configs) {
     public Optional<TopicImage> in(MetadataImage image) {
-        // One that a client made before the name was reserved is not ours.
+        // Ignore a topic that a client created before the name was reserved.
         return image.topic(name)
                 .filter(_ -> !InternalTopics.isReserved(name) || InternalTopics.isInternal(name, image.featureLevel()));
     }
 
-    /// Where the records about `id` lie. Must never change while there are any.
+    /// Returns the partition that stores the records of `id`. The mapping must never change while records exist.
     ///
-    /// @param topic as the metadata have it
+    /// @param topic the internal topic's metadata
     public static TopicPartition partitionOf(String id, TopicImage topic) {
         var crc = new CRC32C();
         crc.update(id.getBytes(StandardCharsets.UTF_8));
@@ -37,9 +37,10 @@ public record CoordinatorTopic(String name, int partitions, Map<String, String> 
                 topic.id(), (int) (crc.getValue() % topic.partitions().size()));
     }
 
-    /// Makes it with as many replicas as there are brokers, at most three. [InternalTopicRules] adds the others later.
+    /// Returns the command that creates the topic with one replica per uncordoned broker, at most three.
+    /// [InternalTopicRules] adds missing replicas later.
     ///
-    /// @param inServiceOnly whether to do without the brokers that are down: they can be given no replicas
+    /// @param inServiceOnly whether to leave out fenced brokers, which cannot be assigned replicas
     MetadataCommand creation(MetadataImage image, boolean inServiceOnly) {
         var brokers = image.brokers().stream()
                 .filter(broker -> !broker.isCordoned())

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// The coordinators of one kind on this broker: one for each partition of their topic that it leads, as the metadata
 /// say. Thread-safe.
 ///
-/// @param <Q> what they can be asked
-/// @param <R> what they answer, refusals among it
+/// @param <Q> the request type
+/// @param <R> the reply type, which includes refusals
 public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Coordinators.class);
 
@@ -37,18 +37,18 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     private final CoordinatorMemory memory;
     /// Guarded by this object.
     private final Map<TopicPartition, Coordinator<Q, R>> running = new HashMap<>();
-    /// Of partitions whose coordinators ended by themselves. Guarded by this object.
+    /// The reload delays of partitions whose coordinators ended by themselves. Guarded by this object.
     private final Map<TopicPartition, ReloadBackoff> backoffs = new HashMap<>();
     /// Coordinators read it on their own threads.
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
     private boolean closed;
 
-    /// What all coordinators of a broker have in common.
+    /// The dependencies that all coordinators of a broker share.
     ///
-    /// @param executor runs what may block
+    /// @param executor runs tasks that may block
     /// @param timers for short tasks that do not block
-    /// @param decompressedBytesMax of one batch
+    /// @param decompressedBytesMax the limit on one batch's decompressed size
     public record Dependencies(
             CoordinatorPartitions partitions,
             ReplicationClock clock,
@@ -67,10 +67,10 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         return kind;
     }
 
-    /// Asks the coordinator of what `id` names, if that is here. Nothing goes to other brokers.
+    /// Sends the request to the coordinator of `id`, if it runs on this broker. The request is never forwarded.
     ///
-    /// The answer comes in the coordinator's turn, which must not be held up. It may take as long as the partition
-    /// lacks in-sync replicas, so whoever waits needs a deadline.
+    /// The future completes on the coordinator's executor, so callbacks must not block. It may stay pending while the
+    /// partition lacks in-sync replicas, so callers need a deadline.
     public CompletableFuture<Answer<R>> ask(String id, Q request) {
         return kind.topic()
                 .in(image)
@@ -78,7 +78,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                 .orElseGet(() -> CompletableFuture.completedFuture(new Answer.NotCoordinator<>()));
     }
 
-    /// As above, of the partition's coordinator.
+    /// Like the method above, but selects the coordinator by its partition.
     public CompletableFuture<Answer<R>> ask(TopicPartition partition, Q request) {
         Coordinator<Q, R> coordinator;
         synchronized (this) {
@@ -94,7 +94,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         return running.keySet().stream().sorted().toList();
     }
 
-    /// Refuses what cannot be asked of the partition's coordinator here, and says why.
+    /// Returns a refusal that says why the partition's coordinator is not ready on this broker.
     public synchronized R loading(TopicPartition partition) {
         var coordinator = running.get(partition);
         return coordinator == null
@@ -104,7 +104,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
 
     /// Partitions that this broker has to coordinate, and cannot yet.
     ///
-    /// @param since how long ago the first of them began
+    /// @param since the longest time that one of them has been unready
     public record Loading(int partitions, Duration since) {}
 
     public synchronized Loading loading() {
@@ -164,7 +164,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     }
 
     private void follow(MetadataImage now, boolean topicsChanged) {
-        // What the kind prepares is as new as the image, or newer, for whoever reads both.
+        // Update the kind first, so that a thread that reads both never finds the kind's data older than the image.
         kind.follow(now, topicsChanged);
         image = now;
         if (topicsChanged) {
@@ -172,7 +172,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         }
     }
 
-    /// Ends what this broker does not lead any more in that epoch, and begins what it leads now.
+    /// Stops the coordinators whose leader epoch has ended, and starts one for each newly led partition.
     private void followLeaders() {
         var led = new HashSet<TopicPartition>();
         kind.topic().in(image).ifPresent(topic -> {
@@ -191,7 +191,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         led.forEach(partition -> begin(partition, false));
     }
 
-    /// @param again whether one that has ended by itself has waited long enough
+    /// @param again whether to replace an ended coordinator of the same epoch, because its backoff has elapsed
     private void begin(TopicPartition partition, boolean again) {
         var leads = image.partition(partition).filter(found -> found.leader().equals(Optional.of(self)));
         if (closed || leads.isEmpty()) {
@@ -220,7 +220,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         }
     }
 
-    /// One that has ended by itself is followed by another, as long as this broker leads the partition.
+    /// Schedules the replacement of a coordinator that ended by itself, while this broker leads the partition.
     private synchronized void ended(TopicPartition partition) {
         var current = running.get(partition);
         if (closed || current == null || !current.hasEnded()) {
@@ -230,7 +230,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         var now = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         var wait = backoffs.computeIfAbsent(
                         partition,
-                        // Partitions that failed together differ by their ids, brokers by their clocks.
+                        // The seed differs between partitions by their ids, and between brokers by their clocks.
                         _ -> new ReloadBackoff(new SplittableRandom(partition.hashCode() ^ nowNanos), now))
                 .nextMillis(now);
         try {

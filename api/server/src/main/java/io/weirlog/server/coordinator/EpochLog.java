@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// A partition's log while this broker leads it in one epoch, as its coordinator has it: read once to its end, and
-/// appended to by nobody else from then on. Used in the coordinator's turns only.
+/// A coordinator's access to its partition's log during one leader epoch. The coordinator reads the log once to its
+/// end, and is then its only writer. Used only on the coordinator's executor.
 final class EpochLog {
     private static final long APPEND_WAIT_MILLIS_MAX = 10_000;
     /// Longer than replicas take to acknowledge an append, unless one of them has stopped.
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /// Bounds what waits for a shared append.
+    /// Records that wait for a shared append are flushed at this count.
     private static final int GATHERED_RECORDS_MAX = 2_000;
 
     private final Leadership leadership;
@@ -32,27 +32,27 @@ final class EpochLog {
     private final ReplicationClock clock;
     private final Executor turns;
     private final Listener listener;
-    /// Decided, and not yet handed to the partition.
+    /// The records that have not been handed to the partition yet.
     private final List<List<KeyedRecord>> gathered = new ArrayList<>();
     private Offset end;
     /// One past the last record that was handed to the partition.
     private Offset written;
     private Offset highWatermark = Offset.ZERO;
     private boolean isWatching;
-    /// When the watermark last moved, or when it began to be behind.
+    /// When the high watermark last advanced, or when it fell behind the log end.
     private long waitingSinceNanos;
 
-    /// Told in the coordinator's turns.
+    /// Called on the coordinator's executor.
     interface Listener {
-        /// What is before `highWatermark` is committed in this epoch.
+        /// All records before `highWatermark` are committed in this epoch.
         void committed(Offset highWatermark);
 
-        /// Something else may lie in the log than what was appended here.
+        /// The log may no longer match the records that this coordinator appended.
         void lost(String why);
     }
 
-    /// @param log as it is while `leadership` lasts
-    /// @param turns runs one thing after the other, until the coordinator ends
+    /// @param log the partition's log, valid while `leadership` lasts
+    /// @param turns runs tasks sequentially until the coordinator ends
     EpochLog(
             Leadership leadership,
             PartitionLog log,
@@ -75,16 +75,16 @@ final class EpochLog {
         return end;
     }
 
-    /// Reads what earlier leaders have left.
+    /// Replays the records that are already in the log.
     ///
-    /// @param decompressedBytesMax of one batch
+    /// @param decompressedBytesMax the limit on one batch's decompressed size
     /// @return false if the replayed state must be discarded, see [RecordBatches#read]
     boolean read(int decompressedBytesMax, RecordBatches.Replay replay) throws IOException, MalformedBatchException {
         return RecordBatches.read(log, end, decompressedBytesMax, replay);
     }
 
-    /// Tells the listener of each step of the watermark until it has come to the end: answers rest on what was read,
-    /// too.
+    /// Notifies the listener of each advance of the high watermark until it reaches the log end. This includes the
+    /// replayed records, because answers depend on them too.
     void watch() {
         if (!isWatching && written.isAfter(highWatermark)) {
             isWatching = true;
@@ -122,8 +122,8 @@ final class EpochLog {
 
     /// Appends the records of each part together, one part after the other.
     ///
-    /// No append waits for replicas: one that did would be refused while too few are in sync, or time out while one
-    /// is slow. The watermark tells what is committed.
+    /// Appends do not wait for replicas, because they would then be refused while too few are in sync, or time out
+    /// while one is slow. The high watermark shows which records are committed.
     ///
     /// @param shares whether the records wait while an earlier append is not committed, see
     ///     [CoordinatorKind#sharesAppends]

@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/// Who waits for an answer of one coordinator, and until when: what an answer rests on has to be committed, and one
-/// that is not followed by records of its own needs a leader who is sure to be one. Used on the coordinator's
-/// executor, but for the count.
+/// The requests that wait for one coordinator's answer. An answer is held until the records that it depends on are
+/// committed. An answer without records of its own also needs confirmation that this broker still leads. Used only on
+/// the coordinator's executor, except for `isFull`.
 ///
-/// @param <R> what requests are answered with
+/// @param <R> the reply type
 final class PendingAnswers<R> {
-    /// Requests that wait for their answers, long polls among them.
+    /// The limit on pending requests, including long polls.
     static final int REQUESTS_MAX = 50_000;
 
     private final AtomicInteger requests = new AtomicInteger();
@@ -31,14 +31,14 @@ final class PendingAnswers<R> {
     private final Supplier<CompletableFuture<Boolean>> leadership;
     private long nextNumber;
 
-    /// @param held for what was loaded and is appended
-    /// @param leadership asks whether this broker leads still
+    /// @param held holds replies until the loaded and appended records are committed
+    /// @param leadership checks whether this broker still leads
     PendingAnswers(HeldAnswers<Decision.Reply<R>> held, Supplier<CompletableFuture<Boolean>> leadership) {
         this.held = held;
         this.leadership = leadership;
     }
 
-    /// Any thread. Whether there is room for one more request.
+    /// Returns whether the limit on pending requests is reached. May be called from any thread.
     boolean isFull() {
         return requests.get() >= REQUESTS_MAX;
     }
@@ -50,7 +50,7 @@ final class PendingAnswers<R> {
         return number;
     }
 
-    /// The records before `end` are appended: what comes next rests on them.
+    /// Notes that the records before `end` are appended. Later replies depend on them.
     void appended(Offset end) {
         held.appended(end);
     }
@@ -99,7 +99,7 @@ final class PendingAnswers<R> {
         }
     }
 
-    /// Nobody will know here what became of the rest.
+    /// Answers all pending requests with `NotCoordinator`, because this broker will not learn their outcome.
     void giveUp() {
         List.copyOf(waiting.keySet()).forEach(number -> complete(number, new Answer.NotCoordinator<>()));
     }

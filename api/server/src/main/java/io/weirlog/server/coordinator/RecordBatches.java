@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Machines' records as batches of a log.
+/// Converts the records of state machines to and from log batches.
 final class RecordBatches {
     private static final int READ_BYTES = 1 << 20;
     private static final int BATCH_BYTES = 1024;
-    /// Well below what one message between brokers may have.
+    /// Well below the size limit of a message between brokers.
     static final int BATCH_BYTES_MAX = 512 << 10;
 
     private RecordBatches() {}
@@ -37,8 +37,8 @@ final class RecordBatches {
         void accept(KeyedRecord record) throws MalformedRecordException;
     }
 
-    /// The records of one part are in one batch, so that they are there all or none. Parts share batches up to a
-    /// size that other brokers take for sure; a part that is larger by itself is compressed.
+    /// Encodes each part within one batch, so that it is written atomically. Parts share a batch up to a size that
+    /// other brokers always accept. A single part above that size is compressed.
     static List<Encoded> encode(List<List<KeyedRecord>> parts, long nowMillis) {
         List<Encoded> batches = new ArrayList<>();
         var builder = new RecordBatchBuilder(Compression.NONE, BATCH_BYTES);
@@ -72,7 +72,7 @@ final class RecordBatches {
 
     /// Reads all records before `end`, in order.
     ///
-    /// @param decompressedBytesMax of one batch
+    /// @param decompressedBytesMax the limit on one batch's decompressed size
     /// @return false if compaction has meanwhile dropped tombstones that were still to be read: the replayed state
     ///     may contain deleted keys, and must be discarded
     /// @throws MalformedBatchException if a batch is damaged

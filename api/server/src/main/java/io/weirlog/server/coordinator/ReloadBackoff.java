@@ -3,15 +3,14 @@ package io.weirlog.server.coordinator;
 import io.weirlog.common.Backoff;
 import java.util.random.RandomGenerator;
 
-/// How long a coordinator that ended by itself waits for its successor: twice as long each time, since whatever refuses
-/// its appends may last, and loading costs. A part of the wait is random, so that partitions which failed together do
-/// not load together.
+/// The delay before a coordinator that ended by itself is reloaded. It doubles each time, because the cause may persist
+/// and loading is expensive. Jitter keeps partitions that failed together from loading together.
 ///
 /// Not safe for use by several threads.
 final class ReloadBackoff {
     /// The bound is short, because clients cannot use the coordinator meanwhile.
     static final Backoff WAIT = new Backoff(100, 3_000);
-    /// Who lasted this long begins at the shortest wait again.
+    /// The backoff resets after a coordinator has run this long.
     static final long QUIET_MILLIS = 10_000;
 
     private final RandomGenerator random;
@@ -23,9 +22,9 @@ final class ReloadBackoff {
         this.againAtMillis = nowMillis;
     }
 
-    /// To be asked once for each end; between half the current ceiling and all of it.
+    /// Returns a delay between half the current ceiling and all of it. Call it once each time a coordinator ends.
     ///
-    /// @param nowMillis by a clock that never steps
+    /// @param nowMillis the time on a monotonic clock
     long nextMillis(long nowMillis) {
         if (nowMillis - againAtMillis >= QUIET_MILLIS) {
             retries = 0;

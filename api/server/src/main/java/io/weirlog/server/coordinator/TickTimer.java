@@ -3,7 +3,7 @@ package io.weirlog.server.coordinator;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// The next tick of one machine: at any time at most one is on its way. Used in the coordinator's turns only.
+/// Schedules a machine's next tick. At most one tick is pending. Used only on the coordinator's executor.
 final class TickTimer {
     private final Timers timers;
     private final Runnable tick;
@@ -13,7 +13,7 @@ final class TickTimer {
 
     @FunctionalInterface
     interface Timers {
-        /// Runs the action in a turn of its own after that long; null if it never will.
+        /// Runs the action on the coordinator's executor after the delay. Returns null if it cannot be scheduled.
         @Nullable
         Future<?> after(long millis, Runnable action);
     }
@@ -23,8 +23,8 @@ final class TickTimer {
         this.tick = tick;
     }
 
-    /// Makes a tick come at `atMillis`, unless an earlier one is on its way. That one is not put off: if each request
-    /// could do so, a tick that is due would never come.
+    /// Schedules a tick at `atMillis`, unless an earlier one is pending. A pending tick is never postponed, because a
+    /// steady flow of requests could then delay it forever.
     void schedule(long atMillis, long nowMillis) {
         if (next != null && nextAtMillis <= atMillis) {
             return;
@@ -33,7 +33,7 @@ final class TickTimer {
         nextAtMillis = atMillis;
         var number = ++lastNumber;
         next = timers.after(Math.max(1, atMillis - nowMillis), () -> {
-            // Another one was scheduled when this one had begun already.
+            // Skip a tick that was replaced after its timer had fired.
             if (number == lastNumber) {
                 next = null;
                 tick.run();

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/// Makes the topic of one kind of coordinators when it is first needed.
+/// Creates the internal topic of one kind of coordinator on first use.
 public final class TopicCreation {
-    /// How long it is not made for want of a broker.
+    /// How long creation waits for fenced brokers before it goes ahead with fewer replicas.
     private static final long BROKERS_WAIT_MILLIS = 2_000;
 
     private final CoordinatorTopic topic;
@@ -23,12 +23,11 @@ public final class TopicCreation {
     private final MetadataClient metadata;
     private final Consumer<TopicImage> awaitOpen;
     private final Executor executor;
-    /// Since when it has not been made for want of a broker. A client that asks again and again, each time for a short
-    /// while, has waited too.
+    /// When creation was first rejected. It is kept across attempts, so that a client's short retries add up.
     private final AtomicReference<OptionalLong> unmadeSinceNanos = new AtomicReference<>(OptionalLong.empty());
 
     /// @param awaitOpen returns once a new topic can be written to
-    /// @param executor runs what may block
+    /// @param executor runs tasks that may block
     public TopicCreation(
             CoordinatorTopic topic,
             TopicLookup topics,
@@ -42,8 +41,8 @@ public final class TopicCreation {
         this.executor = executor;
     }
 
-    /// Tries once. Completes with nothing if the topic can be used, or else with why it cannot yet. Fails as
-    /// [MetadataClient#propose].
+    /// Makes one attempt. Completes empty if the topic is usable, otherwise with the reason why it is not yet. Fails
+    /// like [MetadataClient#propose].
     public CompletableFuture<Optional<String>> attempt() {
         return metadata.propose(topic.creation(topics.image(), hasWaitedForBrokers()))
                 .thenApplyAsync(this::obstacle, executor);
@@ -62,7 +61,7 @@ public final class TopicCreation {
                 : Optional.of("another broker created it, and this one does not know it yet");
     }
 
-    /// One that is just being restarted shall have its replica.
+    /// The wait lets a broker that is only restarting still get its replica.
     private boolean hasWaitedForBrokers() {
         var since = unmadeSinceNanos.get();
         return since.isPresent()

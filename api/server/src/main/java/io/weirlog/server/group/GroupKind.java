@@ -67,7 +67,7 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
                 : Optional.empty();
     }
 
-    /// Members must be heard of in any case, so that their sessions go on.
+    /// Membership requests are accepted even while nothing can be committed, so that sessions do not expire.
     @Override
     public boolean needsCommit(GroupRequest request) {
         return switch (request) { // No default: a new request must not compile until it is judged.

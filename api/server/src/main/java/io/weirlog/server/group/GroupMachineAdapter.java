@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A [GroupMachine] as its coordinator runs it: with encoded records.
+/// Adapts a [GroupMachine] to its coordinator, and encodes and decodes its records.
 final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, GroupReply> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachineAdapter.class);
     private static final long LOG_INTERVAL_MILLIS = 60_000;
@@ -29,7 +29,7 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     private final Supplier<Topics> topics;
     private long quietUntilMillis = Long.MIN_VALUE;
 
-    /// @param topics the newest that this broker knows, made once for all machines
+    /// @param topics supplies this broker's newest topics, built once for all machines
     GroupMachineAdapter(GroupMachine machine, Supplier<Topics> topics) {
         this.machine = machine;
         this.topics = topics;
@@ -75,8 +75,9 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
                 : Optional.empty();
     }
 
-    /// Members of classic groups are in no record, and one that names a generation was told of it once that was
-    /// committed. So the answer that it is a member, or has to join again, waits for no record.
+    /// Returns whether the reply to a classic heartbeat must wait for a commit. Members of classic groups are not
+    /// stored in records, and a member learns its generation only after that is committed. So neither a success nor a
+    /// request to rejoin has to wait.
     private static boolean restsOnRecords(GroupReply reply) {
         return !(reply instanceof GroupReply.Done
                 || (reply instanceof GroupReply.Refused refused && refused.reason() == GroupError.REBALANCING));

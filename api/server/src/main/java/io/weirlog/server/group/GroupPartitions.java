@@ -17,7 +17,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Partitions of members as they lie in records: topic by topic.
+/// Encodes and decodes the partitions of members, which records group by topic.
 final class GroupPartitions {
     private GroupPartitions() {}
 

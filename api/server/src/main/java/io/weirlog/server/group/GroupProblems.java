@@ -8,7 +8,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
 
-/// What clients are told when a group refuses something.
+/// Translates a group's refusals into errors for clients.
 public final class GroupProblems {
     private static final long RETRY_MILLIS = 100;
 
@@ -19,7 +19,7 @@ public final class GroupProblems {
         return switch (refused.reason()) { // No default: a new reason must not compile until it has a code.
             case UNKNOWN_MEMBER ->
                 problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_UNKNOWN_MEMBER, refused, group);
-            // REBALANCING and others of classic groups have words of their own at the Kafka port.
+            // The Kafka port has its own error codes for REBALANCING and the other errors of classic groups.
             case STALE_MEMBER_EPOCH, REBALANCING ->
                 problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH, refused, group);
             case FENCED_MEMBER -> problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_FENCED_MEMBER, refused, group);

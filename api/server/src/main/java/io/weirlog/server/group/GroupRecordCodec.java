@@ -68,7 +68,7 @@ public final class GroupRecordCodec {
     }
 
     /// @param value empty for a tombstone
-    /// @throws MalformedRecordException if this is no record of ours, or one of a version that knows more
+    /// @throws MalformedRecordException if this is not a valid group record, or only a newer version knows it
     public static GroupRecord decode(ByteString key, Optional<ByteString> value) throws MalformedRecordException {
         try {
             var parsed = GroupKeyRecord.parseFrom(key);

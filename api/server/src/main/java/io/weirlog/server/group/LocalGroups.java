@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// The groups that this broker coordinates, for callers in this process whose clients find coordinators themselves.
-/// Nothing goes to other brokers, and nothing is checked but what the groups' machine checks: offsets beyond the end of
-/// a log are taken.
+/// Gives access to the groups that this broker coordinates, for protocols whose clients find the coordinator
+/// themselves. Requests are never forwarded. Only the group machine validates them, so offsets beyond the end of a log
+/// are accepted.
 public final class LocalGroups {
     private final Coordinators<GroupRequest, GroupReply> coordinators;
     private final Supplier<CompletableFuture<Optional<String>>> topicCreation;
@@ -33,8 +33,8 @@ public final class LocalGroups {
         this.confirmations = confirmations;
     }
 
-    /// Makes the topic that keeps the groups: until it is there, no group has a coordinator. Completes with nothing
-    /// once clients can be told of coordinators, or else with why they cannot yet. Fails as
+    /// Creates the offsets topic, without which no group has a coordinator. Completes empty once clients can look up
+    /// coordinators, otherwise with the reason why they cannot yet. Fails like
     /// [io.weirlog.metadata.MetadataClient#propose].
     public CompletableFuture<Optional<String>> makeTopic() {
         return topicCreation.get();
@@ -49,10 +49,11 @@ public final class LocalGroups {
         return confirmations.confirm(transactionalId, producerId, epoch, group, joins);
     }
 
-    /// Asks the group's coordinator, if that is here. A refusal is a reply too, also while the coordinator loads.
+    /// Sends the request to the group's coordinator, if it runs on this broker. Refusals, including those of a loading
+    /// coordinator, arrive as ordinary replies.
     ///
-    /// The answer comes in the coordinator's turn, which must not be held up. It may take as long as replicas are
-    /// missing, so whoever waits needs a deadline.
+    /// The future completes on the coordinator's executor, so callbacks must not block. It may stay pending while
+    /// replicas are missing, so callers need a deadline.
     public CompletableFuture<Answer<GroupReply>> ask(GroupRequest request) {
         return switch (request.bare()) { // No default: a new request must not compile until it has its way.
             case GroupRequest.From _ -> throw new IllegalStateException("a bare request has no sender");
@@ -77,10 +78,10 @@ public final class LocalGroups {
         return coordinators.ask(group.value(), request);
     }
 
-    /// Of all partitions that this broker coordinates. A listing that lacks some of them would look complete, so one
-    /// that refuses answers for all.
+    /// Lists the groups of all partitions that this broker coordinates. If one coordinator refuses, its refusal is the
+    /// answer, because a partial list would look complete.
     private CompletableFuture<Answer<GroupReply>> list(GroupRequest.ListGroups request) {
-        // Each coordinator lists no more than that, so beyond it groups of some would be missing in between.
+        // Each coordinator lists at most this many groups, so a longer merged list could have gaps.
         var countMax = Math.clamp(request.countMax(), 0, GroupConfig.LISTED_GROUPS_MAX);
         var bounded = new GroupRequest.ListGroups(request.after(), countMax);
         var asked = coordinators.partitions().stream()

@@ -23,7 +23,7 @@ public final class OffsetsTopic {
         return TOPIC.in(image);
     }
 
-    /// Where the group is kept. Must never change while there are groups.
+    /// Returns the partition that stores the group. The mapping must never change while groups exist.
     public static TopicPartition partitionOf(GroupId group, TopicImage topic) {
         return CoordinatorTopic.partitionOf(group.value(), topic);
     }

@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Asks about transactions that are to commit offsets of groups. That makes the group's partition of `__offsets` a part
-/// of the transaction, like one that records go to: its coordinator is told of the end.
+/// Confirms that a transaction is open before it commits a group's offsets. This adds the group's partition of
+/// `__offsets` to the transaction, like a data partition, so the group's coordinator is notified when it ends.
 ///
-/// A commit may reach the group's coordinator after the end all the same. So it carries the number of its transaction,
-/// and the group knows which have ended.
+/// An offset commit may still reach the group's coordinator after the transaction has ended. So the commit carries its
+/// transaction's number, and the group remembers which transactions have ended.
 public final class TransactionConfirmations {
     private final OpenTransactions transactions;
     private final TopicLookup topics;
     private final Supplier<CompletableFuture<Optional<String>>> topicCreation;
 
-    /// @param topicCreation one attempt to make the groups' topic; completes with why not
+    /// @param topicCreation makes one attempt to create the offsets topic; completes with the reason if it cannot
     public TransactionConfirmations(
             OpenTransactions transactions,
             TopicLookup topics,
@@ -33,7 +33,8 @@ public final class TransactionConfirmations {
         this.topicCreation = topicCreation;
     }
 
-    /// A request with a transaction as the group's coordinator wants it. Fails with a [ProblemException].
+    /// Confirms the request's transaction and adds its number, which the group's coordinator needs. Fails with a
+    /// [ProblemException].
     public CompletableFuture<CommitOffsetsRequest> confirmed(CommitOffsetsRequest request) {
         var transaction = request.getTransaction();
         var epoch = (short) transaction.getProducerEpoch();

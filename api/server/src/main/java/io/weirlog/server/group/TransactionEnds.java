@@ -11,7 +11,7 @@ import io.weirlog.server.partition.TopicLookup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Brings the ends of transactions to the groups that this broker coordinates.
+/// Delivers transaction markers to the group coordinators of this broker.
 public final class TransactionEnds {
     private final Coordinators<GroupRequest, GroupReply> coordinators;
     private final TopicLookup topics;
@@ -34,7 +34,7 @@ public final class TransactionEnds {
                         TimeUnit.NANOSECONDS);
     }
 
-    /// As above, as long as it takes.
+    /// Like the method above, without a deadline.
     static CompletableFuture<MarkerAppendResult> end(
             Coordinators<GroupRequest, GroupReply> coordinators, TopicPartition partition, TransactionMarker marker) {
         var commits = switch (marker.outcome()) {
@@ -47,7 +47,7 @@ public final class TransactionEnds {
 
     private static MarkerAppendResult outcome(TransactionMarker marker, Answer<GroupReply> answer) {
         return switch (answer) {
-            // If it was one when it was asked, it may have carried that out.
+            // If this broker was the coordinator when the request arrived, the marker may have been applied.
             case Answer.NotCoordinator<GroupReply>() -> new MarkerAppendResult.NotLeader();
             case Answer.Given<GroupReply>(GroupReply.TransactionEnded(var last)) ->
                 last == marker.coordinatorEpoch()

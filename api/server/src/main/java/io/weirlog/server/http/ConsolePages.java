@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 
 /// The console's files: pages, styles and scripts, which ask [JsonApi] for all that they show.
 ///
-/// Nothing in them comes from elsewhere, and the browser is told to hold them to that.
+/// They load nothing from other origins, and a Content-Security-Policy enforces that.
 ///
-/// The first page names all other files below a folder that is named after what is in them:
-/// `/console/0f6d4c5200aa51be/js/app.js`. So a browser asks for them once, until they change.
+/// The index page refers to all other files through a folder named after the hash of their contents:
+/// `/console/0f6d4c5200aa51be/js/app.js`. So a browser can cache them until they change.
 final class ConsolePages {
     static final String PREFIX = "/console/";
 
@@ -42,7 +42,7 @@ final class ConsolePages {
             "js", "text/javascript; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /// Libraries, each with the name of its package at npm and the file in that.
+    /// Maps each library's path to its npm package and the file in that package.
     private static final Map<String, Library> LIBRARIES = Map.of(
             "lib/preact.js", new Library("preact", "dist/preact.module.js"),
             "lib/uplot.js", new Library("uplot", "dist/uPlot.iife.min.js"),
@@ -59,7 +59,7 @@ final class ConsolePages {
             "Content-Encoding",
             "gzip");
 
-    /// Asked for again each time, but sent only when it has changed.
+    /// The browser revalidates the file on each use, and downloads it only if it has changed.
     private static final String CHANGES = "no-cache";
     private static final String STAYS = "public, max-age=31536000, immutable";
 
@@ -67,9 +67,9 @@ final class ConsolePages {
 
     private record Page(String type, ByteString zipped, String tag) {}
 
-    /// As many as there are files.
+    /// The cache of loaded files, bounded by the number of files that exist.
     private final Map<String, Page> pages = new ConcurrentHashMap<>();
-    /// Of all files together; empty until somebody has asked for the first page.
+    /// The combined hash of the files that the index page refers to; empty until that page is first requested.
     private volatile String release = "";
 
     /// @param call whose path begins with [#PREFIX]
@@ -143,7 +143,7 @@ final class ConsolePages {
         return new Page(type, zipped.toByteString(), '"' + hash(bytes) + '"');
     }
 
-    /// As webjars lay them out: the version is in the path, and in the archive's Maven properties.
+    /// Opens a file in a WebJar. Its path contains the version, which is read from the jar's Maven properties.
     private static @Nullable InputStream library(Library library) throws IOException {
         var loader = ConsolePages.class.getClassLoader();
         var about = "META-INF/maven/org.webjars.npm/" + library.name + "/pom.properties";

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 final class ExplainCalls {
     private static final Set<String> USER_PARAMETERS =
             new LinkedHashSet<>(List.of("operation", "type", "resource", "host", "role"));
-    /// Brokers that give no answer are waited for.
+    /// The deadline is long because an explanation waits for unresponsive brokers.
     private static final long CALL_SECONDS_MAX = 20;
 
     private final Channel channel;
@@ -42,7 +42,7 @@ final class ExplainCalls {
         this.channel = channel;
     }
 
-    /// @param path what comes behind `/v1/explain/`, not decoded
+    /// @param path the segments after `/v1/explain/`, still URL-encoded
     HttpAnswer explain(List<String> path, Optional<String> query) throws HttpRefusal {
         var subject = path.getFirst();
         var known = subject.equals("user") ? USER_PARAMETERS : Set.<String>of();
@@ -124,7 +124,7 @@ final class ExplainCalls {
         return user.build();
     }
 
-    /// In any case, and with either kind of dash.
+    /// Parses an enum constant, ignoring case and treating hyphens as underscores.
     private static <E extends Enum<E>> E constant(E[] constants, String prefix, String parameter, String text)
             throws HttpRefusal {
         var name = prefix + text.toUpperCase(Locale.ROOT).replace('-', '_');

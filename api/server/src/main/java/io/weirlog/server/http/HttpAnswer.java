@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a request over HTTP is answered with.
+/// An HTTP response.
 ///
-/// @param headers beside those that every answer has
+/// @param headers the headers beyond those that every response has
 record HttpAnswer(int status, String type, ByteString body, Map<String, String> headers) {
     private static final String TEXT = "text/plain; charset=utf-8";
 

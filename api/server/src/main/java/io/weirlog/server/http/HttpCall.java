@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /// A request over HTTP.
 ///
-/// @param path as it came
-/// @param query what stands behind the `?`, not decoded
+/// @param path the raw path, not decoded
+/// @param query the text after the `?`, not decoded
 /// @param body empty if it has not arrived yet, or was larger than [RequestBody#BYTES_MAX]
 record HttpCall(
         String method,
@@ -18,12 +18,11 @@ record HttpCall(
         HttpHeaders headers,
         Optional<ByteString> body,
         HttpPeer peer) {
-    /// Who asks, as far as the connection proves it.
+    /// Returns the client's identity as far as the connection establishes it.
     ClientIdentity client() {
         return peer.client();
     }
 
-    /// How it proves who it is.
     Optional<String> authorization() {
         return Optional.ofNullable(headers.get(HttpHeaderNames.AUTHORIZATION));
     }

@@ -35,14 +35,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection to the HTTP port: gathers a request, has it answered on a thread of its own, and looks for the
-/// next one when the answer has gone. All else happens on the network's thread.
+/// Handles one connection to the HTTP port. It collects a request, answers it on a separate thread, and takes the next
+/// request once the response is sent. Everything else runs on the network thread.
 ///
-/// The service decides on a request by its head, and nothing is read meanwhile. So the body of a client without a
-/// login takes no memory.
+/// The service admits or refuses a request by its head, and reading pauses meanwhile. So the body of an unauthenticated
+/// client takes no memory.
 ///
-/// Most clients hear an answer only once they have sent everything. So what is too large, or has no room, is read
-/// to its end and thrown away, unless the client asks first whether to send it (`Expect: 100-continue`).
+/// Most clients read the response only after sending the whole request. So an oversized or refused body is read and
+/// discarded, up to `DISCARDED_BYTES_MAX`, unless the client waits for permission (`Expect: 100-continue`).
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
@@ -58,15 +58,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private @Nullable HttpRequest request;
     private ByteString.Output body = ByteString.newOutput();
     private long bodyBytes;
-    /// The request without its body, and what the service has decided on it; null until it has, and after the answer.
+    /// The request's head and the service's admission decision. Null before the decision and after the response.
     private @Nullable Decided decided;
     /// Whether the service is deciding on the request.
     private boolean entering;
 
     private boolean served;
-    /// What is done for the request that is being served.
+    /// The gRPC context of the current request. Cancelling it cancels the request's calls.
     private Context.CancellableContext work = Context.ROOT.withCancellation();
-    /// What came while a request was served: a client may send the next one before it is answered.
+    /// Decoded parts that wait for processing. A client may pipeline its next request before it gets a response.
     private final ArrayDeque<Object> next = new ArrayDeque<>();
 
     private boolean taking;
@@ -107,7 +107,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Whether nothing is lost if nobody hears the answer.
+    /// Returns whether the request is a GET, which can safely be cancelled when the client disconnects.
     private boolean onlyAsks() {
         return request != null && request.method().equals(HttpMethod.GET);
     }
@@ -141,7 +141,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             }
         }
         taking = false;
-        // That the client has gone is only heard by reading on.
+        // Keep reading during a GET, because only a read detects that the client has disconnected.
         context.channel().config().setAutoRead(!entering && (!served || (onlyAsks() && next.isEmpty())));
     }
 
@@ -236,8 +236,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// The path and, if there is one, the query. Before them may stand what only proxies need (RFC 9112, section
-    /// 3.2.2).
+    /// Returns the path and any query. Strips the scheme and host of an absolute target (RFC 9112, section 3.2.2).
     private static String[] target(HttpRequest head) {
         var uri = head.uri();
         int scheme = uri.startsWith("/") ? -1 : uri.indexOf("://");
@@ -245,7 +244,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return (path < 0 ? "/" : uri.substring(path)).split("\\?", 2);
     }
 
-    /// @param whole whether the client has sent all of the request: otherwise the connection is of no use any more
+    /// @param whole whether the whole request has arrived; if not, the connection is closed after the response
     private void serve(ChannelHandlerContext context, boolean whole) {
         var outcome = decided;
         if (outcome == null) {

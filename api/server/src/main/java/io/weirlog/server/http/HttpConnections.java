@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// The connections to the HTTP port, and which of them have to go. Used by one thread.
+/// Tracks the connections to the HTTP port and decides which to close. Used by one thread.
 ///
 /// ```
 /// asking --its request has come--> served --the answer is there--> listening --it has read it--> resting
@@ -21,8 +21,8 @@ import java.util.Optional;
 /// the node has waited longest. So a probe is heard however many say nothing. Requests that are being served are
 /// never cut off, and each other state has its time. A TLS handshake and a login count as asking.
 ///
-/// A connection on which a user has logged in moves to a second set of places, which users share in the same way. So
-/// clients without a login never replace it.
+/// A connection on which a user has logged in moves to a second set of slots, which users share in the same way. So
+/// unauthenticated clients never evict it.
 ///
 /// @param <C> a connection
 final class HttpConnections<C> {
@@ -50,9 +50,9 @@ final class HttpConnections<C> {
         }
     }
 
-    /// Gives a new connection a place.
+    /// Gives a new connection a slot.
     ///
-    /// @return the connection that has to be closed for it: the new one itself if all others are being served
+    /// @return the connection to evict, which is the new one itself if all others are being served
     Optional<C> enter(C newcomer, InetAddress address, long nowMillis) {
         var others = places(false);
         var leaves = others.size() < CONNECTIONS_MAX
@@ -65,9 +65,9 @@ final class HttpConnections<C> {
         return leaves;
     }
 
-    /// Moves a connection to the places of users. It keeps its former place if all of those are being served.
+    /// Moves a connection to the users' slots. It keeps its old slot if those are all taken and being served.
     ///
-    /// @return the connection that has to be closed for it
+    /// @return the connection to evict
     Optional<C> loggedIn(C connection, String user) {
         var place = places.get(connection);
         if (place == null) {
@@ -102,7 +102,7 @@ final class HttpConnections<C> {
                 .map(Map.Entry::getKey);
     }
 
-    /// One that has no place any more stays without.
+    /// Updates a connection's state. Does nothing if the connection was evicted.
     void becomes(C connection, State state, long nowMillis) {
         places.computeIfPresent(connection, (_, place) -> new Place(place.address, place.user, state, nowMillis));
     }
@@ -111,7 +111,7 @@ final class HttpConnections<C> {
         places.remove(connection);
     }
 
-    /// Those with which the node has waited for too long.
+    /// Returns the connections that have exceeded the time limit of their state.
     List<C> overdue(long nowMillis) {
         return places.entrySet().stream()
                 .filter(entry -> {

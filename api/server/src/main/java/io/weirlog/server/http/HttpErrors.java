@@ -7,7 +7,7 @@ import io.weirlog.v1.AppendFailure;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 
-/// Puts problems into HTTP's words: the status that the gRPC code usually becomes, and a body that says the rest.
+/// Translates problems for HTTP: the conventional status for the gRPC code, and a JSON body with the details.
 final class HttpErrors {
     private HttpErrors() {}
 
@@ -28,7 +28,7 @@ final class HttpErrors {
         };
     }
 
-    /// With what became of the records.
+    /// Returns the error with the append's outcome added.
     static JsonObject error(AppendFailure failure) {
         var error = error(failure.getProblem());
         error.addProperty("outcome", failure.getOutcome().name().substring("APPEND_OUTCOME_".length()));

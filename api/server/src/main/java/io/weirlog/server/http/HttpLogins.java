@@ -30,7 +30,7 @@ public record HttpLogins(AuthMode mode, boolean plaintextMetrics, Supplier<Optio
                 : check(control -> control.admitScrape(head.client(), head.authorization()), executor);
     }
 
-    /// With `observe` the services record what is missing, and a check here would count it twice.
+    /// Checks the login only in mode `on`. With `observe` the services record failures, which would then count twice.
     CompletableFuture<Admission> call(HttpCall head, Executor executor) {
         return mode == AuthMode.ON
                 ? check(control -> control.admitCall(head.client(), head.authorization()), executor)

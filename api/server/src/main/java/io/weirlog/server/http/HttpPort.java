@@ -26,10 +26,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/// Serves `/metrics`, `/healthz` and `/readyz`, and where that is wanted the console, and what it shows below `/v1/`.
+/// Serves `/metrics`, `/healthz` and `/readyz`, and optionally the console and the JSON API under `/v1/`.
 ///
-/// One thread brings requests and answers, and each request has a thread of its own. How many connections there may
-/// be, and which of them go when others come, is up to [HttpConnections]. With `http.tls`, [HttpsGate] secures them.
+/// One thread does all network I/O, and each request runs on its own virtual thread. [HttpConnections] limits and
+/// evicts connections. With `http.tls`, [HttpsGate] secures them.
 public final class HttpPort implements AutoCloseable {
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
     private static final Set<String> PROBES = Set.of("/healthz", "/readyz");
@@ -86,12 +86,12 @@ public final class HttpPort implements AutoCloseable {
         return new HttpPort(address, meters, readiness, logins, tls);
     }
 
-    /// Serves the cluster in JSON, too, from now on.
+    /// Starts serving the JSON API.
     public void serve(JsonApi served) {
         api = Optional.of(served);
     }
 
-    /// Serves the console, which asks what [#serve] was given.
+    /// Starts serving the console, which uses the API passed to [#serve].
     public void serveConsole() {
         console = Optional.of(new ConsolePages());
     }

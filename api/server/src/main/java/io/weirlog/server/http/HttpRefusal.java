@@ -4,7 +4,7 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.Problem;
 import java.util.List;
 
-/// A request over HTTP that is answered with an error, and which.
+/// Rejects an HTTP request with a status and a problem.
 final class HttpRefusal extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -27,7 +27,7 @@ final class HttpRefusal extends Exception {
         this(HttpErrors.status(problem), problem);
     }
 
-    /// The request cannot be understood.
+    /// Returns an invalid-request error with the given status.
     static HttpRefusal of(int status, String message) {
         return new HttpRefusal(status, ServerProblems.invalidRequest(message));
     }
@@ -41,7 +41,7 @@ final class HttpRefusal extends Exception {
         return of(400, message);
     }
 
-    /// The methods that the address takes; empty if it is not about these.
+    /// Returns the methods for the `Allow` header of a 405 response; empty for other errors.
     List<String> allowed() {
         return allowed;
     }

@@ -3,7 +3,7 @@ package io.weirlog.server.http;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// What is served over HTTP.
+/// Admits and answers HTTP requests.
 interface HttpService {
     /// Decides on a request whose head has arrived, before its body is read. Does not block.
     ///
@@ -12,8 +12,8 @@ interface HttpService {
 
     sealed interface Entry {}
 
-    /// @param takesBody whether the request's body is of use
-    /// @param user who has logged in; empty if nobody has, or the node does not ask
+    /// @param takesBody whether the request's body is kept
+    /// @param user the authenticated user; empty if the client is anonymous or no login was checked
     /// @param leave to be run when the request is over, however it ends
     record Room(boolean takesBody, Optional<String> user, Runnable leave) implements Entry {
         static final Room SMALL = small(Optional.empty());

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// neither have certificates nor can change their scheme at the moment when a node restarts with `http.tls`. So
 /// `tls.client.auth=required` is enforced for each request here, and not in the handshake.
 final class HttpsGate {
-    /// A connection that has lost its place stays no longer than this for a client that does not read.
+    /// An evicted connection waits at most this long to flush TLS close_notify to a client that does not read.
     private static final long CLOSE_NOTIFY_MILLIS_MAX = 200;
 
     private final HttpTls tls;
@@ -50,7 +50,7 @@ final class HttpsGate {
         context.pipeline().addAfter(context.name(), null, handler);
     }
 
-    /// Returns the answer to a client that may only probe; empty if it may ask for more.
+    /// Returns the refusal for a connection that is secure enough only for probes, otherwise empty.
     Optional<HttpAnswer> refusal(HttpPeer peer) {
         if (!peer.usesTls()) {
             if (peer.client().address().filter(tls.admitsPlaintext()).isPresent()) {

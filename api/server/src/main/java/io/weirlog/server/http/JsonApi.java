@@ -15,8 +15,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The cluster over HTTP, in JSON: for people with `curl`, and for the console. It translates for the gRPC services of
-/// this node, so that limits and errors are theirs, and any broker answers.
+/// The JSON API, for `curl` users and the console. It translates requests into calls of this node's gRPC services, so
+/// the same limits and errors apply, and any broker can answer.
 ///
 /// Each request waits no longer than its deadline, and holds a body of at most [RequestBody#BYTES_MAX].
 /// [RequestPermits] limits their number.
@@ -36,7 +36,7 @@ public final class JsonApi {
     private final OriginCheck originCheck;
 
     /// @param channel to the services of this node
-    /// @param ownNames by which it is reached, in lower case
+    /// @param ownNames this node's host names, in lower case
     public JsonApi(Channel channel, Set<String> ownNames, HttpConfig config) {
         this.channel = channel;
         this.records = config.records();
@@ -67,7 +67,7 @@ public final class JsonApi {
         }
     }
 
-    /// To the services, on behalf of whoever has sent the request, who has to prove to them who that is.
+    /// Returns a channel to the services that carries the client's identity and credentials, which they verify.
     private Channel servicesFor(HttpCall call) {
         var headers = new Metadata();
         call.authorization().ifPresent(shown -> headers.put(AUTHORIZATION, shown));
@@ -162,7 +162,7 @@ public final class JsonApi {
                 "there are /v1/topics, /v1/topics/{topic}, and below that /records and /search: check the address");
     }
 
-    /// Where a search through hundreds of partitions goes on does not fit into an address.
+    /// Reads search parameters from the URL or a POST body. A cursor over hundreds of partitions is too long for a URL.
     private static Query searched(HttpCall call) throws HttpRefusal {
         if (call.method().equals("GET")) {
             return query(call, SearchCalls.PARAMETERS);

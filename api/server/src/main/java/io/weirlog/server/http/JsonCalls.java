@@ -32,7 +32,7 @@ final class JsonCalls {
             List.of("partition", "offset", "max_records", "max_bytes", "wait", "encoding", "isolation"));
     static final Set<String> LIST_PARAMETERS = new LinkedHashSet<>(List.of("page_size", "page_token"));
 
-    /// What a call may take beyond the time that it was told to wait.
+    /// The time that a call may take beyond its requested wait.
     private static final long CALL_SECONDS_MAX = 10;
 
     private static final int RECORDS_DEFAULT = 100;

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// The fields of one JSON object, read with what can be wrong with them.
+/// Reads and validates the fields of one JSON object.
 ///
-/// @param where what the object is, for errors
+/// @param where the object's name in error messages
 record JsonFields(JsonObject object, String where) {
 
-    /// @param known the fields that may be there: a misspelt one must not be passed by
+    /// @param known the allowed fields; others are refused, so that a misspelt one is not silently ignored
     static JsonFields of(JsonElement element, String where, Set<String> known) throws HttpRefusal {
         if (!element.isJsonObject()) {
             throw HttpRefusal.of(where + " must be a JSON object");
@@ -47,7 +47,7 @@ record JsonFields(JsonObject object, String where) {
         throw HttpRefusal.of("'" + name + "' of " + where + " must be text");
     }
 
-    /// JSON can carry half a character, which nobody could read again.
+    /// Rejects an unpaired surrogate, which JSON allows but UTF-8 cannot encode.
     static String whole(String text, String where) throws HttpRefusal {
         if (StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
             return text;
@@ -67,7 +67,7 @@ record JsonFields(JsonObject object, String where) {
                     return OptionalLong.of(value);
                 }
             } catch (NumberFormatException e) {
-                // Told below, as the others are.
+                // Reported below, like any other invalid value.
             }
         }
         throw HttpRefusal.of("'" + name + "' of " + where + " must be a whole number between " + min + " and " + max);
@@ -85,7 +85,7 @@ record JsonFields(JsonObject object, String where) {
                 return duration;
             }
         } catch (IllegalArgumentException e) {
-            // Told below, as the others are.
+            // Reported below, like any other invalid value.
         }
         throw HttpRefusal.of("'" + name + "' must be a duration with its unit, such as 500ms or 5s, of "
                 + Units.showDuration(max) + " at most");

@@ -18,18 +18,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Hides fields of records: in keys and values that are JSON, at any depth, and in headers. JSON may also be kept as
-/// text within JSON, as outboxes do, or have a schema's number before it. Other forms have no fields that could be told
-/// apart, and stay as they are.
+/// Masks fields of records: at any depth of JSON keys and values, and in headers. This includes JSON nested in a JSON
+/// string, as outboxes write it, and JSON after a schema id. Other formats are left unchanged.
 ///
-/// @param fields their names
+/// @param fields the names of the fields to mask
 record Masks(Set<String> fields) {
     private static final String MASK = "•••";
     private static final Pattern MAYBE_JSON = Pattern.compile("\\ufeff?\\s*((?:\"\\s*)?[\\[{]|\")");
     private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\u\\p{XDigit}{4}");
-    /// Characters that a backslash can also stand for without a number.
+    /// Characters that may have a short backslash escape, besides the numeric one.
     private static final Pattern SHORT_ESCAPE = Pattern.compile("[\"'/\\\\\\p{Cntrl}]");
-    /// Levels of JSON in a text in JSON. Each costs a pass over the value, so deeper ones are hidden unread.
+    /// The deepest nesting of JSON in JSON strings. Each level costs a pass, so deeper text is masked without parsing.
     private static final int TEXT_LEVELS_MAX = 8;
     /// Serializers that use a schema registry write a zero byte and the schema's number first.
     private static final int SCHEMA_BYTES = 5;

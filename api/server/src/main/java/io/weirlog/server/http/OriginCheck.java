@@ -24,7 +24,7 @@ final class OriginCheck {
 
     private final Set<String> ownNames;
 
-    /// @param ownNames of this node
+    /// @param ownNames this node's host names
     OriginCheck(Set<String> ownNames) {
         this.ownNames = ownNames.stream().map(OriginCheck::name).collect(Collectors.toUnmodifiableSet());
     }
@@ -52,8 +52,8 @@ final class OriginCheck {
         }
     }
 
-    /// Images, scripts and frames are asked for without an origin. Their page does not get to see the answer, but it
-    /// could keep the node busy. A link from elsewhere is fine.
+    /// Detects another site's images, scripts and frames, which are requested without an `Origin` header. That site
+    /// cannot read the response, but could keep the node busy. Following a link from another site is allowed.
     private static boolean isPartOfAnotherSite(HttpHeaders headers) {
         var site = headers.get("Sec-Fetch-Site", "none");
         return !site.equals("none")
@@ -61,8 +61,8 @@ final class OriginCheck {
                 && !headers.get("Sec-Fetch-Dest", "").equals("document");
     }
 
-    /// Whether the page comes from the address that it asks, or through a proxy that is known by the node's name.
-    /// Another port of this machine is somebody else's.
+    /// Returns whether the origin equals the requested host, or is a proxy with one of the node's public names. Another
+    /// port on this machine is a foreign origin.
     private boolean isOwn(String origin, Optional<String> host) {
         int authority = origin.indexOf("://") + 3;
         if (authority < 3) {
@@ -84,14 +84,14 @@ final class OriginCheck {
         return isPrivate(name) || ownNames.contains(name);
     }
 
-    /// Whether no site on the Internet can be called so.
+    /// Returns whether the name cannot be an Internet site's domain.
     private static boolean isPrivate(String name) {
         return !name.contains(".")
                 || PRIVATE_DOMAINS.stream().anyMatch(name::endsWith)
                 || IP_ADDRESS.matcher(name).matches();
     }
 
-    /// Without the port, and without the dot that may end a full name.
+    /// Returns the host name in lower case, without the port or a trailing dot.
     private static String name(String authority) {
         int port = authority.lastIndexOf(':');
         var name = port > authority.lastIndexOf(']') ? authority.substring(0, port) : authority;

@@ -15,8 +15,8 @@ import java.util.Set;
 record Query(Map<String, String> parameters) {
     private static final int CHARS_MAX = 8 * 1024;
 
-    /// @param given what stands behind the `?`, not decoded
-    /// @param known the parameters that may be there
+    /// @param given the text after the `?`, not decoded
+    /// @param known the allowed parameters
     static Query of(Optional<String> given, Set<String> known) throws HttpRefusal {
         Map<String, String> parameters = new HashMap<>();
         var raw = given.orElse("");
@@ -40,7 +40,7 @@ record Query(Map<String, String> parameters) {
         return new Query(parameters);
     }
 
-    /// The same in a request's body, for those that are too long for an address.
+    /// Reads the parameters from a JSON body, for values that are too long for a URL.
     static Query of(JsonElement body, Set<String> known) throws HttpRefusal {
         var fields = JsonFields.of(body, "the request", known);
         Map<String, String> parameters = new HashMap<>();
@@ -77,7 +77,7 @@ record Query(Map<String, String> parameters) {
                 return OptionalLong.of(value);
             }
         } catch (NumberFormatException e) {
-            // Told below, as the others are.
+            // Reported below, like any other invalid value.
         }
         throw HttpRefusal.of("parameter '" + name + "' must be a whole number between " + min + " and " + max);
     }

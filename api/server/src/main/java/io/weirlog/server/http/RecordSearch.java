@@ -25,7 +25,7 @@ final class RecordSearch {
     private static final int PARTITION_BYTES_MIN = 16 << 10;
     static final long SCANNED_BYTES_MAX = 32L << 20;
     static final long NANOS_MAX = Duration.ofSeconds(2).toNanos();
-    /// For records that are there and cannot be read yet, since their leader is new.
+    /// The wait for records that exist but cannot be read yet, because their leader is new.
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final Function<Duration, ConsumerServiceBlockingStub> consumer;
@@ -37,7 +37,7 @@ final class RecordSearch {
 
     /// Of each partition, the first offset that was not searched yet.
     private final SortedMap<Integer, Long> positions;
-    /// Partitions that may have more; those that had records last come last, so that each gets its turn.
+    /// The partitions that may have more records. One that made progress moves to the end, so that none starves.
     private final SequencedSet<Integer> unread;
     /// Partitions that cannot be read now, each with the reason.
     private final SortedMap<Integer, Problem> problems;
@@ -66,7 +66,7 @@ final class RecordSearch {
         this.found = found;
     }
 
-    /// @param wait for a first record, if all partitions are at their ends
+    /// @param wait how long to wait for a first record if all partitions are at their ends
     RecordSearch run(Duration wait) {
         long deadlineNanos = System.nanoTime() + NANOS_MAX;
         var waits = !wait.isZero();
@@ -87,7 +87,7 @@ final class RecordSearch {
         return this;
     }
 
-    /// @return whether the search has come any further
+    /// @return whether the search made progress
     private boolean fetch(Duration wait) {
         if (unread.isEmpty()) {
             return false;
@@ -97,7 +97,7 @@ final class RecordSearch {
                 .setMinBytes(wait.isZero() ? 0 : 1)
                 .setMaxBytes(FETCH_BYTES)
                 .setMaxWait(RecordsJson.proto(wait));
-        // Records behind an end are read in vain, so one partition must not fill the answer with them.
+        // Records past an end offset are discarded, so one partition must not fill the response with them.
         int bytesEach = ends.isEmpty() ? FETCH_BYTES : Math.max(PARTITION_BYTES_MIN, FETCH_BYTES / unread.size());
         for (var partition : unread) {
             request.addPartitions(FetchPartition.newBuilder()
@@ -119,7 +119,7 @@ final class RecordSearch {
         return positions.getOrDefault(partition, 0L);
     }
 
-    /// What was deleted since is passed by.
+    /// Skips to the log start if the records were deleted meanwhile. Any other error ends the partition's search.
     private boolean failed(FetchedPartition fetched) {
         var partition = fetched.getPartition();
         var problem = fetched.getProblem();

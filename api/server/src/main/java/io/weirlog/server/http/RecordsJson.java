@@ -30,17 +30,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// Records and what became of them, in JSON.
+/// Converts records and append results to and from JSON.
 ///
-/// Bytes that are text in UTF-8 are a JSON string, all others `{"base64": "…"}`, and no bytes at all are null. What
-/// was read can be written again, here and by `weirlog produce`; so can what `weirlog consume -o json` prints,
-/// which has bytes as `value_base64`.
+/// Valid UTF-8 becomes a JSON string, other bytes become `{"base64": "…"}`, and an absent key or value is null. The
+/// output is valid input, here and for `weirlog produce`. So is the output of `weirlog consume -o json`, which puts
+/// bytes in `value_base64`.
 final class RecordsJson {
     static final java.time.Duration TIMEOUT_MAX = java.time.Duration.ofSeconds(30);
 
     private static final Set<String> REQUEST_FIELDS =
             ordered("records", "partition", "acks", "timeout", "compression", "expected_base_offset", "producer");
-    /// Where a record was read says nothing of where it goes.
+    /// The topic, partition and offset of a record that was read earlier are accepted and ignored.
     private static final Set<String> RECORD_FIELDS = ordered(
             "key", "value", "headers", "timestamp", "key_base64", "value_base64", "topic", "partition", "offset");
     private static final Set<String> HEADER_FIELDS = ordered("key", "value", "value_base64");
@@ -154,7 +154,7 @@ final class RecordsJson {
         return header.build();
     }
 
-    /// Of a key or value in either form; empty if it is null.
+    /// Returns the bytes of a key or value, from the plain field or its base64 variant; empty if it is null.
     private static Optional<ByteString> bytes(JsonFields fields, String name, String where) throws HttpRefusal {
         var base64 = fields.text(name + "_" + BASE64);
         if (base64.isPresent()) {
@@ -194,7 +194,7 @@ final class RecordsJson {
         }
     }
 
-    /// What became of an append.
+    /// Append results.
     static JsonObject result(AppendResult result) {
         var json = new JsonObject();
         json.addProperty("partition", result.getPartition());
@@ -234,7 +234,7 @@ final class RecordsJson {
 
     // Reading.
 
-    /// @param recordsMax more are left out, and read next time
+    /// @param recordsMax the limit on records; the next read returns the rest
     static JsonObject fetched(FetchedPartition fetched, int recordsMax, boolean base64) {
         var records = fetched.getRecords().getRecordsList();
         var cut = records.size() > recordsMax;
@@ -277,7 +277,7 @@ final class RecordsJson {
         return json;
     }
 
-    /// Whatever a record's time is: one beyond all calendars is told in seconds.
+    /// Formats a timestamp in ISO 8601, or as seconds if it is outside the supported range of dates.
     private static String text(Timestamp time) {
         try {
             return ProtoTimes.instant(time).toString();

@@ -16,7 +16,7 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// Understands a request's body.
+/// Parses a request's JSON body.
 final class RequestBody {
     static final int BYTES_MAX = 1 << 20;
     static final String JSON = "application/json";
@@ -27,7 +27,7 @@ final class RequestBody {
 
     static JsonElement json(HttpCall call) throws HttpRefusal {
         var type = call.headers().get(HttpHeaderNames.CONTENT_TYPE);
-        // Besides, a web page of somebody else's cannot make a browser send that type here without asking first.
+        // This also blocks cross-site requests: browsers send this content type only after a CORS preflight.
         if (type == null
                 || !type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT).equals(JSON)) {
             throw HttpRefusal.of(415, "requests come as JSON: send the header Content-Type: " + JSON);

@@ -18,20 +18,20 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// The calls of the contract that go to and fro once, in protobuf's own JSON: `POST /v1/AdminService/CreateTopic`. So
-/// whatever the contract gets can be called over HTTP too.
+/// Exposes unary RPCs in protobuf's JSON mapping: `POST /v1/AdminService/CreateTopic`. So a new RPC needs no HTTP code
+/// of its own.
 ///
-/// Records have addresses of their own, in [JsonCalls]: there people can read them, and fields can be masked.
+/// Records have separate endpoints in [JsonCalls], which show them in readable form and can mask fields.
 final class RpcCalls {
 
-    /// Longer than any of them may be told to wait.
+    /// Longer than any wait that these RPCs accept.
     private static final long CALL_SECONDS_MAX = 40;
 
     private final Map<String, Offered> rpcs = new TreeMap<>();
 
     private record Offered(MethodDescriptor<Message, Message> method, Message request) {}
 
-    /// @param onlyReading leaves out what changes anything, and who may do what
+    /// @param onlyReading whether to leave out RPCs that change state or show users and their rights
     RpcCalls(boolean onlyReading) {
         for (var row : RpcTable.table()) {
             if (row.http() == Rpc.Http.ALWAYS || (row.http() == Rpc.Http.WHEN_ENABLED && !onlyReading)) {
@@ -49,7 +49,7 @@ final class RpcCalls {
         throw new IllegalStateException(method.getFullMethodName() + " takes no message of protobuf");
     }
 
-    /// As they are called: "AdminService/CreateTopic".
+    /// Returns the names of the exposed RPCs, such as "AdminService/CreateTopic".
     JsonArray names() {
         var names = new JsonArray();
         rpcs.keySet().forEach(names::add);
@@ -60,8 +60,8 @@ final class RpcCalls {
         return rpcs.containsKey(name);
     }
 
-    /// @param services on behalf of whoever asks
-    /// @param name one that it has
+    /// @param services a channel that carries the client's identity
+    /// @param name the name of an exposed RPC
     HttpAnswer call(Channel services, String name, JsonElement body) throws HttpRefusal {
         var rpc = rpcs.get(name);
         if (rpc == null) {

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Finds out where a search through records begins.
+/// Parses a record search, resolves its start offsets and runs it.
 final class SearchCalls {
     static final Set<String> PARAMETERS = new LinkedHashSet<>(List.of(
             "partitions",
@@ -56,7 +56,7 @@ final class SearchCalls {
 
     /// The records that a search can see and looks for.
     ///
-    /// @param consumer makes calls that may wait so long
+    /// @param consumer returns a stub whose deadline allows for the given wait
     record Scope(
             Function<Duration, ConsumerServiceBlockingStub> consumer,
             String topic,
@@ -66,12 +66,12 @@ final class SearchCalls {
 
     /// The form of an answer.
     ///
-    /// @param waitMax for a first record, if there is none
+    /// @param waitMax how long to wait for a first record if there is none
     private record Page(int recordsMax, Duration waitMax, boolean base64) {}
 
     /// Where a search begins in each partition.
     ///
-    /// @param problems of partitions whose leaders could not tell
+    /// @param problems the errors of partitions whose offset lookup failed
     record Beginnings(SortedMap<Integer, Long> positions, SortedMap<Integer, Problem> problems) {
         Beginnings(SortedMap<Integer, Long> positions) {
             this(positions, Collections.emptySortedMap());
@@ -208,7 +208,7 @@ final class SearchCalls {
             var time = Units.parseTime(from);
             var timestamp = ProtoTimes.timestamp(time);
             var since = StartPosition.newBuilder().setTimestamp(timestamp).build();
-            // Where no record is that young, there is nothing to read yet.
+            // A partition with no record at or after that time starts at its end.
             ends.positions.putAll(listed(scope, partitions, since).positions);
             return ends;
         } catch (DateTimeParseException e) {

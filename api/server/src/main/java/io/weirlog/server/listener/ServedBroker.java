@@ -30,7 +30,7 @@ import io.weirlog.server.transaction.LocalTransactions;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
-/// What a [ClientPort] may use of the broker that it serves. All of it is there until the listener has closed.
+/// The parts of a broker that a [ClientPort] may use. They stay valid until the listener has closed.
 ///
 /// @param listener the name of the endpoints that clients of this port are sent to, in the registrations of brokers
 /// @param topics the newest metadata, with the endpoints of all brokers
@@ -44,7 +44,7 @@ public record ServedBroker(
         Authenticator authenticator,
         Authorizer authorizer,
         Dependencies dependencies) {
-    /// The same broker for one of the protocol's ports.
+    /// Returns a copy for another of the protocol's listeners.
     public ServedBroker at(String otherListener) {
         return new ServedBroker(
                 otherListener, liveConfig, facts, topics, entries, bounds, authenticator, authorizer, dependencies);
@@ -65,14 +65,14 @@ public record ServedBroker(
         return bounds.throttle();
     }
 
-    /// What the broker does for clients, whatever their protocol.
+    /// The broker's operations for clients of any protocol.
     ///
-    /// @param services those of the contract, called within the process: for administration
-    /// @param producerIds that no other producer of the cluster has
-    /// @param partitions tell when there is more to read
-    /// @param groups that this broker coordinates
-    /// @param transactions that this broker coordinates
-    /// @param queues of the whole cluster
+    /// @param services an in-process channel to the gRPC services, for administration
+    /// @param producerIds allocates producer ids that are unique in the cluster
+    /// @param partitions notifies readers of new records
+    /// @param groups the groups that this broker coordinates
+    /// @param transactions the transactions that this broker coordinates
+    /// @param queues the queues of the whole cluster
     public record Entries(
             Channel services,
             ProducerIds producerIds,
@@ -88,11 +88,11 @@ public record ServedBroker(
         }
     }
 
-    /// What the clients of all listeners share.
+    /// The limits that the clients of all listeners share.
     ///
     /// @param connections each connection is counted here before anything is read of it
-    /// @param requests what requests of this protocol hold from their first byte to their answer
-    /// @param appends what batches hold that are not answered yet
+    /// @param requests the memory that this protocol's requests hold from their first byte to their answer
+    /// @param appends the memory that unanswered batches hold
     /// @param throttle charged with what each client sends and gets
     /// @param users each connection is counted here once its user is known
     public record Bounds(
@@ -102,9 +102,9 @@ public record ServedBroker(
             Throttle throttle,
             ConnectionQuotas users) {}
 
-    /// @param executor for what may block
+    /// @param executor runs tasks that may block
     /// @param timers for short tasks that do not block
-    /// @param requests measures what clients ask for
+    /// @param requests measures client requests
     /// @param network the threads of connections
     /// @param tls secures connections, with certificates that are read again when they change
     public record Dependencies(

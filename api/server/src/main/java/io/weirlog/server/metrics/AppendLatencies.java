@@ -8,8 +8,8 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// The 99th percentile of this broker's appends over the last few samples, within a quarter. The buckets of the request
-/// metrics are too coarse to show a rise by half. Thread-safe; an append costs one increment.
+/// Estimates the 99th percentile of this broker's append latency over the last few samples, to within 25%. The buckets
+/// of the request metrics are too coarse to show a 50% rise. Thread-safe; an append costs one increment.
 public final class AppendLatencies {
     public static final int SAMPLES_MAX = 12;
 

@@ -6,7 +6,7 @@ import io.weirlog.replication.append.AppendResult;
 import io.weirlog.server.request.RequestOrigin;
 import java.util.function.Consumer;
 
-/// How long an append takes on this broker, stage by stage, and then its result.
+/// Times each stage of an append on this broker, and passes its result on.
 ///
 /// ```
 /// queue       handed to the partition's owner -> its turn to be written has come
@@ -89,7 +89,7 @@ final class AppendTimes implements AppendProgress {
         };
     }
 
-    /// For people, in milliseconds.
+    /// Describes the stages for the log, in milliseconds.
     String stages() {
         if (!written) {
             return "it was not written";

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/// How a broker's own partitions are doing: their disks, their recovery, their compaction.
+/// Metrics of a broker's own partitions: disks, recovery and compaction.
 public final class BrokerMeters implements AutoCloseable {
     private final MeterSet meters;
     private final ReplicaManager partitions;
@@ -110,7 +110,7 @@ public final class BrokerMeters implements AutoCloseable {
                 folder.toString());
     }
 
-    /// Of a failed disk there is nothing to tell; that it has failed is told by another meter.
+    /// Returns NaN if the disk cannot be queried. Another meter reports the failure.
     private static double bytes(Path folder, Space space) {
         try {
             return space.bytesOf(Files.getFileStore(folder));

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/// How the cluster is doing, by this node's image of the metadata. All nodes tell the same, up to how far each of them
-/// has followed: take the highest of what they tell.
+/// Cluster-wide metrics from this node's metadata image. All nodes report the same values apart from metadata lag, so
+/// aggregate them with the maximum.
 public final class ClusterMeters implements AutoCloseable {
     private final MeterSet meters;
     private final Supplier<MetadataImage> image;
@@ -28,7 +28,7 @@ public final class ClusterMeters implements AutoCloseable {
                     if (partition.leader().isEmpty()) {
                         offline++;
                     }
-                    // A replica that a move is about to add is not missed yet.
+                    // A replica that a reassignment is still adding does not count as missing.
                     if (!partition.inSyncReplicas().containsAll(partition.settledReplicas())) {
                         underReplicated++;
                     }

@@ -32,7 +32,7 @@ public final class DynamicGauge {
         this.registry = registry;
     }
 
-    /// From now on there are these and no others.
+    /// Replaces all series with the given ones.
     public synchronized void set(Map<Tags, Double> values) {
         rows.entrySet().removeIf(row -> {
             var gone = !values.containsKey(row.getKey());

@@ -20,8 +20,8 @@ public final class MethodMonitor {
 
     /// A request was answered.
     ///
-    /// @param code `OK`, or the name of an error: one of few
-    /// @param nanos since it had arrived
+    /// @param code `OK`, or an error name from a small fixed set
+    /// @param nanos the time since the request arrived
     public void answered(ClientIdentity client, String code, long nanos) {
         meters.request(code, nanos);
         if (slowIsTold && slow.isSlow(nanos)) {

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The one place where the meters of a node come together: those of the JVM and the process from the start, the rest
-/// from the parts that are given [#registry].
+/// Holds a node's meter registry. It registers the JVM and process meters itself; other components add theirs through
+/// [#registry].
 public final class NodeMeters implements AutoCloseable {
     private static final int SCRAPE_ATTEMPTS_MAX = 3;
 
@@ -29,7 +29,7 @@ public final class NodeMeters implements AutoCloseable {
     private final Set<String> tasks = ConcurrentHashMap.newKeySet();
     private final JvmGcMetrics collections = new JvmGcMetrics();
 
-    /// @param node told with each meter: several nodes may live in one process
+    /// @param node added as a tag to each meter, because several nodes may run in one process
     public NodeMeters(BrokerId node) {
         registry.config().commonTags("node", node.toString());
         new ClassLoaderMetrics().bindTo(registry);
@@ -58,7 +58,7 @@ public final class NodeMeters implements AutoCloseable {
         return registry;
     }
 
-    /// `refresh` is run before the meters are shown: for those of which there are now more and now fewer.
+    /// Runs `refresh` before each scrape, for meters whose set of series changes.
     public void beforeScrape(Runnable refresh) {
         refreshers.add(refresh);
     }

@@ -26,8 +26,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// How the partitions of a broker are replicated, and how large they are. Topics and partitions are told apart only up
-/// to a bound, the largest ones: a scrape must stay small however many there are.
+/// Replication and size metrics of a broker's partitions. Only the largest topics and partitions get their own series,
+/// up to a limit, so that a scrape stays small.
 public final class ReplicationMeters implements AutoCloseable {
     private static final int TOPICS_MAX = 1_000;
     private static final int PARTITIONS_MAX = 10_000;
@@ -57,7 +57,7 @@ public final class ReplicationMeters implements AutoCloseable {
     private final DynamicGauge topicBytesMax;
     private final DynamicGauge partitionBytes;
 
-    /// @param perPartition whether each partition's size is told, beside the topics'
+    /// @param perPartition whether to report partition sizes as well as topic sizes
     public ReplicationMeters(MeterRegistry registry, ReplicaManager partitions, boolean perPartition) {
         this.registry = registry;
         this.meters = new MeterSet(registry);
@@ -142,7 +142,7 @@ public final class ReplicationMeters implements AutoCloseable {
         return gauge;
     }
 
-    /// Brings up to date what is told by follower, topic or partition.
+    /// Updates the per-follower, per-topic and per-partition gauges.
     public void refresh() {
         var statuses = partitions.hosted().statuses();
         var lags = new TreeMap<BrokerId, ReplicaLag>();

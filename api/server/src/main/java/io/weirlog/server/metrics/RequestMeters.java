@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/// How long requests take, by method and outcome; what appends spend where; how many streams are open. Methods and
-/// outcomes are few, whatever clients send: what no service knows does not come here.
+/// Meters for request latency by method and outcome, for append stages, and for open streams. Clients cannot inflate
+/// the number of series, because unknown methods never reach this class.
 final class RequestMeters implements AutoCloseable {
     private static final String PACKAGE = "weirlog.v1.";
     private static final List<Duration> DURATIONS = List.of(
@@ -57,12 +57,12 @@ final class RequestMeters implements AutoCloseable {
         }
     }
 
-    /// All calls that are open, for the caller to count.
+    /// Returns the count of open calls, which the caller updates.
     LongAdder calls() {
         return calls;
     }
 
-    /// What requests of one kind hold.
+    /// Registers a gauge for the memory that one kind of request holds.
     void memory(String kind, Supplier<Number> bytes) {
         meters.gauge("weirlog.request.memory.bytes", "Memory that requests hold", bytes, "kind", kind);
     }
@@ -72,15 +72,15 @@ final class RequestMeters implements AutoCloseable {
         refused.increment();
     }
 
-    /// The method without what they all have in common.
+    /// Returns the method's name without the common package prefix.
     static String tag(String method) {
         return method.startsWith(PACKAGE) ? method.substring(PACKAGE.length()) : method;
     }
 
-    /// The requests of one method, to be kept by whoever has many of them.
+    /// The timers of one method. Frequent callers should keep the instance.
     final class Method {
         private final String name;
-        /// A request finds its timer without making a key.
+        /// Keyed by the code alone, so that a lookup allocates no key.
         private final Map<String, Timer> byOutcome = new ConcurrentHashMap<>();
 
         private Method(String name) {
@@ -112,7 +112,7 @@ final class RequestMeters implements AutoCloseable {
         stages.forEach((stage, timer) -> timer.record(append.nanos(stage), TimeUnit.NANOSECONDS));
     }
 
-    /// How many streams of a method are open, for the caller to count.
+    /// Returns the count of a method's open streams, which the caller updates.
     LongAdder open(String method) {
         return Objects.requireNonNull(streams.computeIfAbsent(method, _ -> {
             var open = new LongAdder();

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /// record.
 public final class RequestMonitor implements AutoCloseable {
     private static final String PRODUCE = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
-    /// They take as long as the client has allowed them to wait for records.
+    /// Long-polling methods. They wait as long as the client allows, so they are never logged as slow.
     private static final Set<String> WAITING = Set.of(
             ConsumerServiceGrpc.getFetchMethod().getFullMethodName(),
             QueueServiceGrpc.getTakeMethod().getFullMethodName());
@@ -76,11 +76,10 @@ public final class RequestMonitor implements AutoCloseable {
         };
     }
 
-    /// The requests of another protocol's method, for the port that serves it to measure.
+    /// Returns a monitor for one method of a protocol other than gRPC.
     ///
-    /// @param name beginning with the protocol's
-    /// @param slowIsTold whether slow ones are logged: not where clients let them wait, or where their appends are
-    ///     logged by themselves
+    /// @param name the method's name, prefixed with the protocol's
+    /// @param slowIsTold whether to log slow requests; false for long polls, and where appends are logged separately
     public MethodMonitor method(String name, boolean slowIsTold) {
         return new MethodMonitor(name, meters.method(name), slow, slowIsTold);
     }
@@ -92,12 +91,12 @@ public final class RequestMonitor implements AutoCloseable {
 
     /// An append on a Produce stream was answered.
     ///
-    /// @param code 0 if it was appended, else that of its problem
+    /// @param code 0 on success, otherwise the problem's gRPC status code
     public void produced(int code, long nanos) {
         produce.request(Status.fromCodeValue(code).getCode().name(), nanos);
     }
 
-    /// Measures an append to a partition that is led here, from now on until `then` has been told its result.
+    /// Measures an append to a partition that this broker leads, from now until `then` has handled its result.
     ///
     /// @param peer who sent it, if it is not part of a gRPC call
     public Consumer<AppendResult> append(
@@ -105,7 +104,7 @@ public final class RequestMonitor implements AutoCloseable {
         return new AppendTimes(this, topic, id, RequestOrigin.currentOr(peer), then);
     }
 
-    /// The appends that took longest, for whoever asks why.
+    /// Returns the slowest recent appends, for explanations.
     public SlowestAppends slowest() {
         return slowest;
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs requests that took long: as text for people, with the same facts as keys for who collects JSON.
+/// Logs slow requests as readable text, with key-value pairs for JSON logs.
 final class SlowRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
     private static final int LINES_PER_SECOND = 10;
@@ -17,7 +17,7 @@ final class SlowRequests {
     private volatile long slowNanos;
     private final LogRateLimiter logLimiter = new LogRateLimiter(LINES_PER_SECOND, Duration.ofSeconds(1));
 
-    /// @param slowMillis from when on a request is slow; 0: none is
+    /// @param slowMillis the threshold for a slow request; 0 turns the logging off
     SlowRequests(BrokerId node, int slowMillis) {
         this.node = node;
         setThreshold(slowMillis);

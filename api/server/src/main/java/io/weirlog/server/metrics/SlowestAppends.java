@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The slowest append to each partition led here within the last minutes, and what it spent in each stage. So somebody
-/// who asks later why appends were slow gets an answer. Costs a lookup for each append.
+/// Remembers the slowest append of the last five minutes for each partition led here, with its time in each stage, so
+/// that slow appends can be explained later. Costs one lookup per append.
 public final class SlowestAppends {
     private static final long KEPT_NANOS = Duration.ofMinutes(5).toNanos();
-    /// Beyond, all are forgotten, and noted anew.
+    /// All entries are cleared when a new partition would exceed this limit.
     private static final int PARTITIONS_MAX = 10_000;
 
     private final Map<TopicPartition, Noted> noted = new ConcurrentHashMap<>();
 
-    /// @param client for people; empty if they may not know it
+    /// @param client the client's display name; empty if the caller may not see it
     /// @param queue see [AppendTimes] for the stages
     public record Slowest(
             Instant at, String client, Duration queue, Duration append, Duration replicate, Duration respond) {
@@ -38,7 +38,7 @@ public final class SlowestAppends {
         }
     }
 
-    /// Two at the same time may leave the faster one: the next slow append corrects that.
+    /// A race between two calls may keep the faster append. The next slow append corrects that.
     void appended(AppendTimes append, RequestOrigin origin) {
         var id = append.id();
         var known = noted.get(id);

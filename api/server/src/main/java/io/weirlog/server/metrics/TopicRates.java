@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 
-/// How much clients write to each topic here and read from it, over the last 15 seconds or so: for people who look at
-/// it now and then, and have no former figure to compare with. Thread-safe.
+/// Each topic's write and read rates on this broker over about the last 15 seconds. They serve occasional viewers, who
+/// have no earlier counter value to compute a rate from. Thread-safe.
 public final class TopicRates implements AutoCloseable {
     private static final int WINDOW_SECONDS = 15;
     private static final int SAMPLE_SECONDS = 5;
@@ -26,7 +26,7 @@ public final class TopicRates implements AutoCloseable {
 
     private record Sample(long atNanos, Map<TopicId, Totals> totals) {}
 
-    /// In a second.
+    /// Rates per second.
     public record Rates(double recordsWritten, double bytesWritten, double bytesRead) {}
 
     /// @param timers for short tasks
@@ -44,7 +44,7 @@ public final class TopicRates implements AutoCloseable {
         }
     }
 
-    /// Of the topics with any traffic.
+    /// Returns the rates of the topics that had traffic.
     public synchronized Map<TopicId, Rates> now() {
         var first = samples.getFirst();
         // Within the first second a single batch would look like a flood.
