@@ -29,17 +29,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connections of clients, bounded over the whole node and for each address: each costs a file and memory before it
-/// has asked for anything.
+/// Limits client connections per node and per address, because each costs a file descriptor and memory before it sends
+/// any request.
 ///
-/// Some of those refused at the same time stay for a moment, so that their calls can be told why: a client whose
-/// connection just breaks knows nothing, and one that is sent away in HTTP/2's own words (GOAWAY) comes back at once,
-/// again
-/// and again. All are counted, and told of in the log once in a while. Thread-safe.
+/// A limited number of refused connections stay open briefly, so that their calls get an error with the reason. Just
+/// closing would explain nothing, and an HTTP/2 GOAWAY makes clients reconnect in a tight loop. All refusals are
+/// counted, and logged at a limited rate. Thread-safe.
 public final class ClientConnections implements ServerInterceptor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
     private static final Duration QUIET = Duration.ofMinutes(1);
-    /// Those that stay for a moment cost as much as others while they do.
+    /// Limits the refused connections that stay open, since they cost as much as accepted ones.
     private static final int TOLD_MAX = 64;
 
     /// For about 2,000 calls, or 500 of the largest messages of a Kafka login.
@@ -55,14 +54,14 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     private volatile NodeConfig.ClientLimits limits;
     /// The refused connections that stay because a limit was lowered at run time.
     private final AddressShares settingsOnly;
-    /// Each holds 1. They are evicted when a limit of all connections is reached.
+    /// Connections that have not logged in, each holding one unit. They are evicted when a connection limit is reached.
     private final EvictingPool awaitingLogin = new EvictingPool(Long.MAX_VALUE);
     private final EvictingPool loginMemory = new EvictingPool(LOGIN_MEMORY_BYTES);
     private final AddressShares addresses;
     private final MeterSet meters;
     private final AtomicInteger open = new AtomicInteger();
     private final ConnectedClients clients = new ConnectedClients();
-    /// Refused ones that are still there, and the limit that each of them is beyond.
+    /// The refused connections that are still open, with the limit that each exceeded.
     private final Map<SocketAddress, String> told = new ConcurrentHashMap<>();
 
     private final LogRateLimiter logLimiter = new LogRateLimiter(1, QUIET);
@@ -103,22 +102,22 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
                 limit);
     }
 
-    /// Who is at the other ends. Each port enters its clients there by itself, once it knows them.
+    /// Returns the registry of connected clients. Each port adds its own clients once it has identified them.
     public ConnectedClients clients() {
         return clients;
     }
 
-    /// What becomes of a connection.
+    /// The admission decision for a new connection.
     public sealed interface Entry {
         /// @param leave to be run once, when the connection has ended
         record Open(Runnable leave) implements Entry {}
 
-        /// It is to be closed after `stayMillis`. Until then its calls are refused.
+        /// The connection must be closed after `stayMillis`. Until then its calls are refused.
         ///
-        /// @param leave as above
+        /// @param leave must be run once, when the connection has ended
         record Refused(Runnable leave, long stayMillis) implements Entry {}
 
-        /// It is to be closed at once.
+        /// The connection must be closed at once.
         record Closed() implements Entry {}
     }
 
@@ -127,11 +126,11 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
         return loginMemory;
     }
 
-    /// Lets an open connection give way to new ones until it has logged in.
+    /// Makes a connection evictable by new ones until it has logged in.
     ///
-    /// @return to be run when it has
+    /// @return the action to run after the login
     public Runnable awaitLogin(ClientIdentity client, Channel channel) {
-        // From the pipeline's beginning: gRPC's own handler would wait for the other side to agree.
+        // Close from the head of the pipeline: gRPC's handler would wait for a graceful shutdown.
         var place = awaitingLogin.enter(
                 client,
                 () -> Optional.ofNullable(channel.pipeline().firstContext()).ifPresent(first -> {
@@ -221,7 +220,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
 
     /// Closes the call with `OVERLOADED`, so that the client retries a little later.
     ///
-    /// @param limit that is reached
+    /// @param limit describes the limit that was reached
     public static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, String limit) {
         return ServiceBuilder.refuse(call, ServerProblems.overloaded(limit));
     }

@@ -12,12 +12,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The network threads of the ports for clients. These share them with nothing else: appends are checked on them, and
-/// a batch that takes long to unpack must not keep this node from telling the others that it lives.
+/// The network threads of the client ports. Nothing else uses them: they validate appends, and a batch that is slow to
+/// decompress must not delay this node's heartbeats.
 ///
 /// They use Java's own sockets, because a log can use `sendfile` only with those.
 public final class ClientThreads implements AutoCloseable {
-    /// The library's own choice: two for each processor.
+    /// Selects Netty's default of two threads per processor.
     private static final int DEFAULT_COUNT = 0;
 
     private static final int END_SECONDS_MAX = 5;
@@ -26,7 +26,7 @@ public final class ClientThreads implements AutoCloseable {
     private final EventLoopGroup accepting = threads("weirlog-accept", 1);
     private final EventLoopGroup serving = threads("weirlog-client", DEFAULT_COUNT);
 
-    /// Only where there is a port for them.
+    /// The threads for protocols other than gRPC, created with the first such port.
     private Optional<EventLoopGroup> sending = Optional.empty();
 
     private static EventLoopGroup threads(String name, int count) {
@@ -47,7 +47,7 @@ public final class ClientThreads implements AutoCloseable {
         return new ServerBootstrap().channelFactory(listener).group(threads);
     }
 
-    /// They end a moment after the last call has.
+    /// Starts a graceful shutdown. The threads end shortly after the last call.
     @Override
     public synchronized void close() {
         var _ = accepting.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS);

@@ -24,7 +24,7 @@ final class ConnectionLogin {
         this.keepPlace = keepPlace;
     }
 
-    /// @param hasPlace false for a connection that was refused and stays only to be told why
+    /// @param hasPlace false for a refused connection that stays open only to receive the error
     static void begin(Channel channel, ClientIdentity client, InboundRequestLimiter.Logins logins, boolean hasPlace) {
         var connections = logins.connections();
         Runnable keepPlace = hasPlace ? connections.awaitLogin(client, channel) : () -> {};

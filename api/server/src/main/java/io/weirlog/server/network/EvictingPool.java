@@ -67,7 +67,7 @@ public final class EvictingPool {
             return isKept;
         }
 
-        /// Gives everything back, for good.
+        /// Releases everything held. The holder cannot be used again.
         public void close() {
             synchronized (EvictingPool.this) {
                 count(this, -amount);

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// Lets the network read the rest of a large frame right into the frame's own memory: so a large batch is not copied
 /// between the socket and the log.
 public final class FrameMemory implements RecvByteBufAllocator {
-    /// For the end of a frame it is better to read what follows it too.
+    /// A smaller remainder goes into an ordinary buffer, so that the same read also gets the data after the frame.
     private static final int READ_BYTES_MIN = 32 << 10;
 
     private final RecvByteBufAllocator usual;
     private final Supplier<@Nullable ByteBuf> begun;
 
-    /// @param usual for all else
+    /// @param usual the allocator for all other reads
     /// @param begun the frame that is arriving, whose rest is what the network reads next; null if there is none
     public FrameMemory(RecvByteBufAllocator usual, Supplier<@Nullable ByteBuf> begun) {
         this.usual = usual;

@@ -26,10 +26,10 @@ public final class InboundRequest extends ServerStreamTracer {
     private static final String PRODUCE = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
     private static final String APPEND = ProducerServiceGrpc.getAppendMethod().getFullMethodName();
     private static final int MESSAGE_HEADER_BYTES = 5;
-    /// What a frame costs besides its bytes: a message may come in frames of one byte each.
+    /// The memory overhead of a frame. It matters because a message may arrive in one-byte frames.
     private static final int FRAME_BYTES = 256;
 
-    /// What a call holds beside its messages, if its headers are as large as they may be.
+    /// The memory of a call without its messages, assuming headers of the maximum size.
     private static final int CALL_BYTES = 16 * 1024;
     /// Room for the largest messages of SCRAM.
     static final int OPEN_BYTES_MAX = 20 * 1024;
@@ -44,11 +44,11 @@ public final class InboundRequest extends ServerStreamTracer {
     private long frames;
     /// The largest of the call's large frames: a few bytes at the end of one keep all of its memory.
     private int largeFrameBytes;
-    /// Of messages that are complete, and may share a large frame with the one that is arriving.
+    /// The bytes of complete messages that may share a large frame with the arriving message.
     private long sharedBytes;
 
     private long complete;
-    /// There while a message is arriving.
+    /// When the current message began to arrive. Valid only while `messageBegun` is set.
     private long messageNanos;
 
     private boolean messageBegun;
@@ -66,7 +66,7 @@ public final class InboundRequest extends ServerStreamTracer {
     private volatile boolean answered;
     private volatile long answeredNanos;
 
-    /// Where the call's bytes count instead of in the memory that all connections share.
+    /// If set, this budget is charged for the call's bytes instead of the memory that all connections share.
     private @Nullable Budget own;
 
     /// Present until a call on a connection without a login is admitted.
@@ -184,7 +184,7 @@ public final class InboundRequest extends ServerStreamTracer {
         return Optional.empty();
     }
 
-    /// Returns what counts for the connection.
+    /// Returns the bytes that are charged to the connection.
     long heldBytes() {
         return own == null ? bytes() : 0;
     }
@@ -210,7 +210,7 @@ public final class InboundRequest extends ServerStreamTracer {
         }
     }
 
-    /// The client sends nothing more.
+    /// Records that the client has half-closed the call.
     void sentAll() {
         sentAll = true;
         if (method.equals(APPEND)) {
@@ -241,7 +241,7 @@ public final class InboundRequest extends ServerStreamTracer {
         compressed = uncompressedBytes < 0;
     }
 
-    /// A compressed message is unpacked by whoever reads it, piece by piece.
+    /// Counts the bytes of a compressed message as the reading thread decompresses it, piece by piece.
     @Override
     public void inboundUncompressedSize(long bytes) {
         if (compressed && !method.equals(PRODUCE) && !method.equals(APPEND)) {
@@ -266,7 +266,7 @@ public final class InboundRequest extends ServerStreamTracer {
         settleOwn().ifPresent(this::refuse);
     }
 
-    /// @param isHeld whether the network still holds a part of what the client was sent
+    /// @param isHeld whether flow control still holds back part of the response
     void answer(boolean isHeld, long nowNanos) {
         if (isHeld && !answerHeld) {
             heldNanos = nowNanos;
@@ -274,8 +274,8 @@ public final class InboundRequest extends ServerStreamTracer {
         answerHeld = isHeld;
     }
 
-    /// Whether the client has begun something that it should have ended by now: a message, a request that is one
-    /// message, or its side of a call that is over.
+    /// Whether the client has taken too long to finish a message, to finish a single-message request, or to close its
+    /// side of a call that has ended.
     boolean isLate(long nowNanos, long nanosMax) {
         if (ended) {
             return nowNanos - endedNanos > nanosMax;
@@ -284,14 +284,14 @@ public final class InboundRequest extends ServerStreamTracer {
                 || (oneMessage && !sentAll && nowNanos - openedNanos > nanosMax);
     }
 
-    /// The service has said its last word. Any thread.
+    /// Records that the service has completed its response. May be called from any thread.
     public void answered() {
         answeredNanos = System.nanoTime();
         answered = true;
     }
 
-    /// Whether the client should have read everything by now: the answer to its only message, or the rest of a
-    /// stream that is over. Before that it may take its time on streams.
+    /// Whether the client has taken too long to read the response to a single-message request, or the rest of a
+    /// completed stream. Other streams have no read deadline.
     boolean readsTooSlowly(long nowNanos, long nanosMax) {
         return !ended
                 && answerHeld

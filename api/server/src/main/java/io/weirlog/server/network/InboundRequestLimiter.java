@@ -28,13 +28,13 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
     /// At 8 MiB, the largest request by default, a link of half a megabit per second is fast enough.
     private static final Duration REQUEST_TIME_MAX = Duration.ofMinutes(3);
 
-    /// The connection whose thread is opening a call: gRPC asks for the call's tracer meanwhile, and says nothing
-    /// of where it belongs.
+    /// The connection on which this thread is opening a call. gRPC requests the call's tracer without identifying the
+    /// connection.
     static final ThreadLocal<InboundRequests> OPENING = new ThreadLocal<>();
 
     private static final ServerStreamTracer UNWATCHED = new ServerStreamTracer() {};
 
-    /// Each may hold one such frame that is not counted: 16 MiB together.
+    /// Each such connection may hold one large frame that is not accounted for: 16 MiB in total.
     private static final int CONNECTIONS_WITH_LARGE_FRAMES_MAX = 64;
 
     /// A frame counts as a whole, however small its requests are. An address needs room for many frames, or
@@ -47,9 +47,9 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
 
     private final Optional<Logins> logins;
 
-    /// What a port needs that requires logins.
+    /// The dependencies of a port that requires logins.
     ///
-    /// @param isOpen whether a method, by its full name, is served without one
+    /// @param isOpen whether a method, given by its full name, needs no login
     public record Logins(ClientConnections connections, Predicate<String> isOpen) {}
 
     public InboundRequestLimiter(NodeConfig.Limits limits) {
@@ -60,8 +60,8 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
         this(RequestMemory.ofTheTransport(limits), REQUEST_TIME_MAX, logins);
     }
 
-    /// @param memory what requests that no service has taken may hold
-    /// @param requestTimeMax for a request from its beginning to its end
+    /// @param memory the limit for requests that no service has received yet
+    /// @param requestTimeMax the time allowed for a request to arrive completely
     InboundRequestLimiter(RequestMemory memory, Duration requestTimeMax, Optional<Logins> logins) {
         this.memory = memory;
         this.requestTimeMax = requestTimeMax;
@@ -89,7 +89,7 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
 
     /// To be called before the connection gets its first frame.
     ///
-    /// @param port the name of the listener that it comes to
+    /// @param port the name of the listener that accepted the connection
     public void watch(Http2ConnectionHandler connection, String port) {
         connection
                 .decoder()
@@ -120,7 +120,7 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
         }
     }
 
-    /// What is taken now.
+    /// Returns the bytes currently reserved.
     public long bytesInUse() {
         return memory.bytesInUse();
     }

@@ -35,14 +35,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A call that exceeds a limit gets a gRPC error and then a reset, because the client may still be sending.
 final class InboundRequests extends Http2FrameListenerDecorator {
-    /// So much of each connection counts for nothing: most requests are smaller, and need no shared counter.
+    /// A connection that holds at most this much is not charged. Most requests are smaller, and so avoid the shared
+    /// counter.
     private static final int FREE_BYTES = 4 * 1024;
     /// Memory is taken in pieces of this size.
     private static final int PIECE_BYTES = 64 * 1024;
-    /// How often late requests are looked for, in the time that one may take.
+    /// The number of timeout checks per request timeout.
     private static final int LOOKS = 8;
 
-    /// An answer may take so many times longer than its request: it may be larger.
+    /// The response timeout as a multiple of the request timeout. Responses may be larger than requests.
     private static final int ANSWER_TIMES = 5;
 
     private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding();
@@ -55,7 +56,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
     private final long requestNanosMax;
     private Optional<ClientIdentity> client = Optional.empty();
     private @Nullable InboundRequest opened;
-    /// There once the first call has come.
+    /// Null until the first call arrives.
     private volatile @Nullable ChannelHandlerContext own;
 
     private long heldBytes;
@@ -151,7 +152,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         });
     }
 
-    /// gRPC asks for what traces the call that is being opened.
+    /// Returns the tracer for the call that gRPC is opening.
     ServerStreamTracer open(String method) {
         opened = new InboundRequest(this, method, System.nanoTime());
         var request = opened;
@@ -211,7 +212,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         return stream == null ? null : stream.getProperty(key);
     }
 
-    /// Any thread: runs the task on that of the connection.
+    /// Runs the task on the connection's thread. May be called from any thread.
     void execute(Runnable task) {
         Objects.requireNonNull(own, "no call has come").executor().execute(task);
     }
@@ -225,8 +226,8 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         });
     }
 
-    /// Once the connection has ended gRPC ends all its calls, but only those of streams that are still open: a
-    /// write that fails would close this one.
+    /// Ends the call unless the connection has closed. In that case gRPC ends only the calls whose streams are still
+    /// open, and a failed write here would close the stream first.
     private void end(ChannelHandlerContext context, int streamId, Problem problem, Http2Error error) {
         if (!context.channel().isActive()) {
             return;
@@ -235,7 +236,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         context.flush();
     }
 
-    /// One of the requests holds so much more, or less.
+    /// Records a positive or negative change in the bytes that a request holds.
     void changed(long bytes) {
         heldBytes += bytes;
         if (bytes < 0) {
@@ -243,7 +244,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         }
     }
 
-    /// Takes memory for what is held, or gives it back.
+    /// Adjusts the reserved memory to the bytes that the connection holds.
     private RequestMemory.Room settle() {
         if (closed) {
             return RequestMemory.Room.TAKEN;
@@ -294,9 +295,9 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         context.flush();
     }
 
-    /// Tells the client why, and what resets the call behind that.
+    /// Sends the problem to the client as trailers, and returns the exception that resets the stream.
     ///
-    /// @param error what it sees if the answer does not get through
+    /// @param error the reset code, which the client sees if the trailers do not arrive
     private Http2Exception refusal(ChannelHandlerContext context, int streamId, Problem problem, Http2Error error) {
         var status = Problems.toStatus(problem);
         var trailers = Status.trailersFromThrowable(status);
@@ -314,7 +315,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
             boolean binary = name.endsWith(Metadata.BINARY_HEADER_SUFFIX);
             headers.add(name, new AsciiString(binary ? BASE64.encode(serialized[i + 1]) : serialized[i + 1]));
         }
-        // Where the call is over for the client already, this would be an error of the whole connection.
+        // Writing headers to a stream that this side has already closed would be a connection error.
         if (stream != null
                 && stream.state().localSideOpen()
                 && context.channel().isActive()) {

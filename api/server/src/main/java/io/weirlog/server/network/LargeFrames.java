@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// Lets a client that writes fast send HTTP/2 frames of 256 KiB instead of 16 KiB, and gathers each of them
 /// in memory of its size. Each frame costs both sides the same work, whatever it holds.
 ///
-/// Only some connections get them, because that memory is taken before [InboundRequestLimiter] can count the frame. A
-/// slow link never does: gRPC takes a client for gone while no whole frame comes.
+/// Only a limited number of connections get large frames, because their memory is allocated before
+/// [InboundRequestLimiter] can count it. Slow links never do: gRPC considers a client dead if no complete frame
+/// arrives.
 ///
 /// The first handler that sees plain text. It changes no byte, and leaves all errors to HTTP/2's decoder.
 final class LargeFrames extends ChannelInboundHandlerAdapter {
     static final int BYTES_MAX = 256 << 10;
-    /// A connection is fast if it brings so much in a second.
+    /// A connection is fast if it transfers this many bytes within a second.
     static final int FAST_BYTES = 2 << 20;
 
     private static final int PREFACE_BYTES = 24;
@@ -33,13 +34,13 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
     private boolean allowed;
     private long countedBytes;
     private long countedSinceNanos;
-    /// Until the next frame begins.
+    /// The bytes to pass through before the next frame begins.
     private int passingBytes = PREFACE_BYTES;
-    /// What has come of a frame's header.
+    /// The number of bytes of the frame header read so far.
     private int headerBytes;
 
     private int length;
-    /// What has come of a large frame's payload, in memory for all of it.
+    /// The partly received payload of a large frame, in a buffer of its full size.
     private @Nullable ByteBuf payload;
 
     /// @param places one for each connection that may have large frames
@@ -60,7 +61,7 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // Two buffers are equal if their bytes are.
+    // Buffers are compared by identity, because their equality compares contents.
     @SuppressWarnings("ReferenceEquality")
     @Override
     public void channelRead(ChannelHandlerContext context, Object read) {

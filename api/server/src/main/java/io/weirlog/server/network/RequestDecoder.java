@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// It also refuses requests that would be far larger as objects than on the wire: an empty nested message takes two
 /// bytes there, and thirty times as much on the heap. Large requests are scanned for this before they are parsed.
 public final class RequestDecoder {
-    /// Smaller ones cannot do harm.
+    /// Smaller uncompressed requests are harmless and are not scanned.
     private static final int LOOKED_THROUGH_BYTES_MIN = 64 * 1024;
-    /// Of the heap, for each message within a request: so all processors can read such requests at the same time.
+    /// A request may have one nested message per this many bytes of heap, so that all processors can parse such
+    /// requests at once.
     private static final int HEAP_BYTES_PER_MESSAGE = 512;
 
     private static final int MESSAGES_MIN = 100_000;
@@ -41,7 +42,7 @@ public final class RequestDecoder {
         this.messagesMax = Math.max(MESSAGES_MIN, heapBytesMax / HEAP_BYTES_PER_MESSAGE);
     }
 
-    /// The same service, whose requests are looked through.
+    /// Wraps a service so that its requests are checked before they are parsed.
     public ServerServiceDefinition guarded(ServerServiceDefinition service) {
         var guarded = new ServiceBuilder(service.getServiceDescriptor());
         service.getMethods().forEach(method -> guarded.add(guarded(method)));
@@ -80,7 +81,7 @@ public final class RequestDecoder {
                 .build();
     }
 
-    /// Ends the call that is being served, which takes a moment.
+    /// Ends the current call asynchronously.
     private static void refuse(StatusRuntimeException e) {
         var call = InboundRequest.KEY.get();
         if (call == null) {
@@ -92,7 +93,7 @@ public final class RequestDecoder {
         call.refuse(ServerProblems.invalidRequest("the request cannot be read: " + why));
     }
 
-    /// Keeps from the service what could not be read, and that the client had nothing more to say.
+    /// Hides an unreadable message from the service, along with later messages and the half-close.
     private static <Q, R> ServerCallHandler<Q, R> sparing(ServerCallHandler<Q, R> service) {
         return (call, headers) -> new SimpleForwardingServerCallListener<>(service.startCall(call, headers)) {
             private boolean broken;
@@ -125,7 +126,7 @@ public final class RequestDecoder {
             if (call != null && call.isOpen()) {
                 return small(stream);
             }
-            // A compressed one is unpacked here; gRPC bounds what comes out.
+            // A compressed request is decompressed here; gRPC limits the resulting size.
             var bytes = plain && stream.markSupported() ? stream : new ByteArrayInputStream(stream.readAllBytes());
             bytes.mark(Integer.MAX_VALUE);
             if (count(CodedInputStream.newInstance(bytes), type, 0, 0) > messagesMax) {
@@ -141,7 +142,7 @@ public final class RequestDecoder {
         }
     }
 
-    /// Unpacks no more of a request without a login than it may have.
+    /// Decompresses a request that needs no login only up to its size limit.
     private static InputStream small(InputStream stream) throws IOException {
         var bytes = stream.readNBytes(InboundRequest.OPEN_BYTES_MAX + 1);
         if (bytes.length > InboundRequest.OPEN_BYTES_MAX) {
@@ -152,8 +153,7 @@ public final class RequestDecoder {
         return new ByteArrayInputStream(bytes);
     }
 
-    /// Messages within the message, and fields that nobody knows, which are kept too. Counts no further than it has
-    /// to.
+    /// Counts nested messages, and unknown fields, which protobuf also retains. Stops once the limit is exceeded.
     private long count(CodedInputStream input, Descriptor type, long before, int depth) throws IOException {
         long found = before;
         for (int tag = input.readTag(); tag != 0 && found <= messagesMax; tag = input.readTag()) {

@@ -19,7 +19,7 @@ public final class SliceRegion extends AbstractReferenceCounted implements FileR
         long transferTo(int from, int count, WritableByteChannel target) throws IOException;
     }
 
-    /// Takes the slice over.
+    /// Takes ownership of the slice.
     public SliceRegion(LogSlice slice) {
         this(slice::transferTo, 0, slice.length(), slice::close);
     }

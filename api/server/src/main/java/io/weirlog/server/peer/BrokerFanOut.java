@@ -33,15 +33,15 @@ public final class BrokerFanOut {
     private final NodeConnections connections;
     private final Executor executor;
     private final Duration answerMax;
-    /// Quotas on stored bytes ask each broker once a second.
+    /// Limits the logging of unresponsive brokers, because storage quotas poll each broker once a second.
     private final LogRateLimiter silences = new LogRateLimiter(10, Duration.ofMinutes(1));
 
-    /// @param executor may be blocked
+    /// @param executor runs blocking calls
     public BrokerFanOut(NodeIdentity identity, NodeConnections connections, Executor executor) {
         this(identity, connections, executor, ANSWER_MAX);
     }
 
-    /// @param answerMax after which a broker is silent
+    /// @param answerMax the time after which a broker counts as unresponsive
     BrokerFanOut(NodeIdentity identity, NodeConnections connections, Executor executor, Duration answerMax) {
         this.identity = identity;
         this.connections = connections;
@@ -49,9 +49,9 @@ public final class BrokerFanOut {
         this.answerMax = answerMax;
     }
 
-    /// What came of it.
+    /// The responses of the brokers.
     ///
-    /// @param silent in service, as the metadata say, but without an answer
+    /// @param silent the unfenced brokers that did not respond
     public record Answers<T>(SortedMap<BrokerId, T> given, List<BrokerId> silent) {
         public Answers {
             given = Collections.unmodifiableSortedMap(given);
@@ -59,15 +59,15 @@ public final class BrokerFanOut {
         }
     }
 
-    /// Puts the question to another broker. It throws what gRPC does.
+    /// Makes the blocking call to one broker. gRPC exceptions propagate.
     @FunctionalInterface
     public interface Question<T> {
         T ask(BrokerServiceBlockingStub service, BrokerId broker);
     }
 
-    /// Takes five seconds at most.
+    /// Queries the unfenced brokers and completes within the timeout, five seconds by default.
     ///
-    /// @param whom the others are not asked
+    /// @param whom selects the brokers to query
     /// @param own this broker's answer
     public <T> CompletableFuture<Answers<T>> ask(
             MetadataImage image, Predicate<BrokerId> whom, Supplier<T> own, Question<T> question) {
@@ -78,7 +78,7 @@ public final class BrokerFanOut {
                         broker.id().equals(identity.nodeId()) ? new Answer.Given<>(own.get()) : call(broker, question));
     }
 
-    /// The same for a caller that need not be a broker: this node is asked over the network too.
+    /// Queries all selected brokers over the network, including this node, so the caller need not be a broker.
     public <T> CompletableFuture<Answers<T>> ask(MetadataImage image, Predicate<BrokerId> whom, Question<T> question) {
         return collect(image, whom, broker -> call(broker, question));
     }
@@ -94,7 +94,7 @@ public final class BrokerFanOut {
                             LOG.warn("broker {} could not be asked for its status", broker.id(), failure);
                             return new Answer.Silence<>();
                         })
-                        // This broker too may hang, on a disk that gives no answer.
+                        // The local answer needs the timeout too, because this broker's disk may hang.
                         .completeOnTimeout(new Answer.Silence<>(), answerMax.toMillis(), TimeUnit.MILLISECONDS))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
@@ -119,7 +119,7 @@ public final class BrokerFanOut {
 
         record Silence<T>() implements Answer<T> {}
 
-        /// Its version does not know the question.
+        /// The broker's version does not implement the call.
         record Older<T>() implements Answer<T> {}
     }
 

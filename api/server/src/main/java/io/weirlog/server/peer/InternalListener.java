@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 public final class InternalListener implements AutoCloseable {
     private static final int METADATA_BYTES_MAX = 16 * 1024;
     private static final long CLOSE_WAIT_SECONDS = 2;
-    /// A node that was paused or has vanished takes nothing, and what is said to it would fill the memory: a leader
-    /// tells each step of its watermarks.
+    /// The keepalive interval. A paused or crashed node reads nothing, and unsent messages would fill the memory,
+    /// because a leader sends every change of its watermarks.
     private static final long CALLER_ASKED_AFTER_SECONDS = 5;
 
     private static final long CALLER_ANSWER_SECONDS_MAX = 5;
-    /// Of a node for itself: heartbeats, metadata, replication.
+    /// The allowance for a node's own calls: heartbeats, metadata and replication.
     private static final int OWN_CALLS_MAX = 1_000;
 
     private final Server server;
@@ -44,7 +44,7 @@ public final class InternalListener implements AutoCloseable {
     private final RequestDecoder readable =
             new RequestDecoder(Runtime.getRuntime().maxMemory());
 
-    /// Services that come while the port is open already.
+    /// The services that are added after the port has opened.
     private static final class LaterServices extends HandlerRegistry {
         private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
 
@@ -54,7 +54,7 @@ public final class InternalListener implements AutoCloseable {
         }
     }
 
-    /// @param limiter bounds what comes in, where `security` lets it see the connections
+    /// @param limiter limits inbound requests, provided that `security` shows it the connections
     /// @param streams get the connections that do not speak HTTP/2
     /// @param messageBytesMax the largest message that another node may send
     /// @param relayedCallsMax calls of clients that another node may pass on at the same time
@@ -85,8 +85,8 @@ public final class InternalListener implements AutoCloseable {
         server = builder.build().start();
     }
 
-    /// Replication and appends only hand on what comes, so they stay on the network's threads: one hand-over less for
-    /// each batch.
+    /// Runs replication and append calls on the network threads. They only pass messages on, and this saves one thread
+    /// handoff per batch.
     private static final class ByService implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
@@ -98,14 +98,14 @@ public final class InternalListener implements AutoCloseable {
         }
     }
 
-    /// Serves one more.
+    /// Adds a service to the open port.
     public void add(ServerServiceDefinition service) {
         for (var method : readable.guarded(service).getMethods()) {
             later.methods.put(method.getMethodDescriptor().getFullMethodName(), method);
         }
     }
 
-    /// @param followers get each new connection that does not speak HTTP/2, and what has been read of it
+    /// @param followers receives each new connection that is not HTTP/2, with the bytes already read from it
     public void serve(BiConsumer<Channel, Object> followers) {
         streams.serve(followers);
     }

@@ -20,7 +20,7 @@ public final class MetadataPropagation {
     private final MetadataFeed feed;
     private final BrokerFanOut fanOut;
 
-    /// @param executor may be blocked
+    /// @param executor runs blocking calls
     public MetadataPropagation(
             NodeIdentity identity, MetadataFeed feed, NodeConnections connections, ExecutorService executor) {
         this.identity = identity;
@@ -28,7 +28,7 @@ public final class MetadataPropagation {
         this.fanOut = new BrokerFanOut(identity, connections, executor, WAIT_MAX);
     }
 
-    /// Completes when all have followed the metadata that far, or after two seconds at the latest.
+    /// Completes when all unfenced brokers have applied the metadata up to that index, or after two seconds.
     ///
     /// @param metadataIndex that this broker has reached
     public CompletableFuture<?> reached(long metadataIndex) {

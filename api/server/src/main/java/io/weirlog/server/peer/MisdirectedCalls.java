@@ -12,10 +12,10 @@ import io.grpc.Status;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
 
-/// Notices calls that another node has refused: nodes that start at the same time may get each other's addresses.
-/// The connection is sound, so nothing else would ever end it.
+/// Detects calls that reached the wrong node or cluster: nodes that start at the same time may get each other's
+/// addresses. The connection is healthy, so nothing else would ever close it.
 ///
-/// @param refused to be run for each of them
+/// @param refused runs for each such call
 record MisdirectedCalls(Runnable refused) implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

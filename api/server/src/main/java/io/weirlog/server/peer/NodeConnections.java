@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// One connection to each other node that is talked to. Thread-safe.
+/// Keeps one connection to each node that this node calls. Thread-safe.
 public final class NodeConnections implements AutoCloseable {
     static final int MESSAGE_BYTES_MAX = 16 << 20;
 
-    /// A node that has moved leaves an address at which nobody answers, and its name is looked up again only after
-    /// that.
+    /// The connect timeout. A moved node's old address does not respond, and its name is resolved again only after the
+    /// timeout.
     private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
 
     private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(10);
@@ -29,7 +29,7 @@ public final class NodeConnections implements AutoCloseable {
     private final Map<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /// @param executor runs what answers call back
+    /// @param executor runs response callbacks
     public NodeConnections(NodeTls tls, Executor executor) {
         this.tls = tls;
         this.executor = executor;
@@ -56,7 +56,7 @@ public final class NodeConnections implements AutoCloseable {
                 .build();
     }
 
-    /// Another node answers there: the next call looks the name up again.
+    /// Drops a connection that leads to the wrong node, so that the next call resolves the name again.
     public void connectAnew(Endpoint node) {
         var channel = channels.get(node);
         if (channel != null) {
@@ -64,8 +64,8 @@ public final class NodeConnections implements AutoCloseable {
         }
     }
 
-    /// For a call to a broker that is in service. If an earlier call could not reach it, as while it started, this
-    /// one waits for a new connection instead of failing like the last.
+    /// Returns a stub for an unfenced broker. If an earlier call could not connect, for example during the broker's
+    /// start, the stub waits for a new connection instead of failing fast.
     public BrokerServiceGrpc.BrokerServiceBlockingStub brokerService(Endpoint broker, Duration waitMax) {
         var channel = channel(broker);
         channel.resetConnectBackoff();
@@ -74,8 +74,8 @@ public final class NodeConnections implements AutoCloseable {
                 .withDeadlineAfter(waitMax.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// The next call tries at once to connect again. Without this it would fail like the last one for as long as
-    /// gRPC's own growing delay lasts, and once more while the new connection is being made.
+    /// Makes the next call reconnect at once. Otherwise calls would fail throughout gRPC's reconnect backoff, and again
+    /// while the new connection is being established.
     public void retryNow(Endpoint node) {
         var channel = channels.get(node);
         if (channel != null && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {

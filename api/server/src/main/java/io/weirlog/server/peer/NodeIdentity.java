@@ -15,17 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Who this node is among the others. Every call between nodes says who calls and whom it means, so that an address
+/// This node's identity in the cluster. Calls between nodes name the caller and the intended recipient, so an address
 /// that leads to the wrong node or cluster does no harm.
 ///
-/// @param metadata the newest that this node has; its calls present their position
+/// @param metadata supplies this node's newest metadata, whose history position outgoing calls carry
 public record NodeIdentity(String clusterId, BrokerId nodeId, Supplier<MetadataImage> metadata) {
     /// A node without metadata.
     public NodeIdentity(String clusterId, BrokerId nodeId) {
         this(clusterId, nodeId, () -> MetadataImage.EMPTY);
     }
 
-    /// Where the caller's metadata lie in this node's history. A caller that presents none passes.
+    /// Compares the caller's metadata position with this node's history. A missing position counts as contained.
     public History.Relation relationTo(Caller caller) {
         return HistoryPosition.parse(caller.getHistoryPosition())
                 .map(metadata.get()::relationTo)
@@ -42,7 +42,7 @@ public record NodeIdentity(String clusterId, BrokerId nodeId, Supplier<MetadataI
                 .build();
     }
 
-    /// What is wrong with a call that came here; empty if it may go on.
+    /// Returns why an incoming call must be rejected; empty if it may proceed.
     public Optional<Problem> check(Caller caller) {
         if (!caller.getClusterId().equals(clusterId)) {
             return Optional.of(ServerProblems.clusterMismatch(caller.getClusterId(), clusterId));

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class TopicOpenings {
     private static final Logger LOG = LoggerFactory.getLogger(TopicOpenings.class);
 
-    /// New partitions are answered for when they can be written, or after this long at the latest.
+    /// The longest that a response waits for new partitions to become writable.
     private static final Duration OPEN_MAX = Duration.ofSeconds(5);
 
     private final NodeIdentity identity;

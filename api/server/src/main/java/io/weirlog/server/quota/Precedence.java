@@ -4,9 +4,8 @@ import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.access.QuotaEntity.Name;
 import java.util.Optional;
 
-/// The kinds of quotas, in the order in which they are looked for: the first that is there counts. As with Kafka's
-/// brokers (KIP-55), also in who shares a quota: each client id of each user has its own if both parts are given,
-/// whether by name or by default.
+/// The kinds of quotas in lookup order; the first that exists applies. Order and sharing follow Kafka (KIP-55): if a
+/// quota has both parts, named or default, each pair of user and client id gets its own account.
 enum Precedence {
     USER_AND_CLIENT_ID(Part.NAMED, Part.NAMED),
     USER_AND_EACH_CLIENT_ID(Part.NAMED, Part.DEFAULT),
@@ -67,12 +66,12 @@ enum Precedence {
         return clientId == Part.DEFAULT;
     }
 
-    /// Whose quota of this kind holds for that client.
+    /// Returns the entity under which a quota of this kind would be configured for the client.
     QuotaEntity entity(String ownUser, String ownClientId) {
         return new QuotaEntity(user.name(ownUser), clientId.name(ownClientId));
     }
 
-    /// Who is counted together with that client under such a quota.
+    /// Returns the entity whose account the client is charged to under a quota of this kind.
     QuotaEntity counted(String ownUser, String ownClientId) {
         return new QuotaEntity(user.counted(ownUser), clientId.counted(ownClientId));
     }

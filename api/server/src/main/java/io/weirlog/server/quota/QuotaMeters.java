@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells how much clients are held back. Metrics name the user, and only the log names the client id: clients
-/// can make up any number of those.
+/// Reports the throttling of clients. Metrics carry the user but not the client id, because clients can invent any
+/// number of ids. The log names both.
 final class QuotaMeters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaMeters.class);
     private static final Duration QUIET = Duration.ofMinutes(1);
@@ -57,7 +57,7 @@ final class QuotaMeters implements AutoCloseable {
         }
     }
 
-    /// As the contract names it.
+    /// Returns the quota's name in the API.
     private static String tag(QuotaKey key) {
         return key.name().toLowerCase(Locale.ROOT);
     }

@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Which limit holds for which client. Made anew when the quotas change. Thread-safe.
+/// Maps clients to their limits. It is rebuilt when the quotas change. Thread-safe.
 final class QuotaTable {
     static final QuotaTable EMPTY = new QuotaTable(Map.of());
 
-    /// Clients whose limits are remembered, since each of their requests asks several times. Those of others are looked
-    /// up each time.
+    /// The number of clients whose limits are cached, since each request needs them several times. The limits of
+    /// further clients are looked up each time.
     private static final int REMEMBERED_MAX = 10_000;
 
     private final Map<QuotaKey, Limits> limits;
@@ -25,12 +25,12 @@ final class QuotaTable {
 
     private record Client(String user, String clientId) {}
 
-    /// @param kinds that there are any of: most clusters use one or two
+    /// @param kinds the kinds of quotas in use; most clusters use one or two
     private record Limits(Set<Precedence> kinds, Map<QuotaEntity, Double> byEntity) {}
 
-    /// @param counted all who share it
+    /// @param counted the entity whose clients share the limit
     /// @param value in the unit of its key
-    /// @param ofEachClientId whether it holds for whatever clients call themselves, each by itself
+    /// @param ofEachClientId whether the limit applies separately to every client id
     record Limit(QuotaEntity counted, double value, boolean ofEachClientId) {}
 
     private QuotaTable(Map<QuotaKey, Limits> limits) {

@@ -21,11 +21,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/// Holds clients to the quotas that the metadata give them, on this broker alone. Without a quota it costs the reading
-/// of one field.
+/// Enforces the client quotas in the metadata, per broker. Without quotas a check costs one field read.
 public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
-    /// Client ids are proved by nothing, and a quota for each may meet any number of them. Beyond this, new ones share
-    /// an account. Enough for each connection that a node takes by default, with three quotas.
+    /// Client ids are unverified, so a default quota per client id could create any number of accounts. Beyond this
+    /// limit new ids share one. It covers three quotas for each connection that a node accepts by default.
     static final int RATES_MAX = 60_000;
 
     private static final QuotaEntity OTHERS = new QuotaEntity(Optional.empty(), Optional.empty());
@@ -42,10 +41,10 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     /// A limit that changes begins a new account: nobody pays at the new rate for what was used at the old one.
     private record Account(QuotaKey key, QuotaTable.Limit limit) {}
 
-    /// The means of requests that wait for their turns.
+    /// The resources for requests that wait for a quota.
     ///
-    /// @param executor continues them
-    /// @param memoryBytes what they may hold together
+    /// @param executor resumes the requests
+    /// @param memoryBytes the memory that all waiting requests may hold together
     public record Waiting(ScheduledExecutorService timer, Executor executor, long memoryBytes) {}
 
     /// @param nanoTime the system's, or a test's
@@ -67,7 +66,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     }
 
     /// On the feed's thread.
-    // What has not changed is the same object.
+    // An unchanged image is the same instance.
     @SuppressWarnings("ReferenceEquality")
     private void follow(AccessImage image) {
         if (image != seen) {
@@ -120,7 +119,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
         return owedNanos == 0 ? Duration.ZERO : Duration.ofNanos(owedNanos);
     }
 
-    /// What it saves up in a second.
+    /// Returns one second's worth of the client's quota.
     @Override
     public long atOnce(ClientIdentity client, QuotaKey key) {
         return find(client, key).map(limit -> (long) Math.ceil(limit.value())).orElse(Long.MAX_VALUE);
@@ -156,7 +155,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
             return known;
         }
         forgetIdle(nowNanos);
-        // Whoever makes up names takes no account from those who have a quota of their own.
+        // Invented client ids must not crowd out the accounts of clients that have their own quota.
         var kept = rates.mappingCount() < RATES_MAX || !account.limit.ofEachClientId()
                 ? account
                 : new Account(account.key, new QuotaTable.Limit(OTHERS, account.limit.value(), true));
@@ -173,7 +172,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
         };
     }
 
-    /// An account that has saved all it may is worth nothing.
+    /// Removes accounts whose bucket is full, since a new account would behave the same.
     private void forgetIdle(long nowNanos) {
         var last = forgottenNanos.get();
         if (nowNanos - last >= FORGET_INTERVAL.toNanos() && forgottenNanos.compareAndSet(last, nowNanos)) {

@@ -16,23 +16,22 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Over any time `t` a client that waits as it is told uses no more than the limit times (`t` + burst), and its last
 /// request. The rounding takes a nanosecond of each use: at a million uses a second a thousandth of the limit.
 final class Rate {
-    /// A larger debt is forgiven. Whoever lowers a limit to almost nothing by mistake must not shut clients out for
-    /// days.
+    /// Caps the debt, so that a limit mistakenly set near zero does not lock clients out for days.
     static final long DEBT_NANOS_MAX = Duration.ofHours(1).toNanos();
 
     private final double nanosPerUnit;
     private final long burstNanos;
     private final AtomicLong paidNanos;
 
-    /// @param limit that may be used in each `period`, above 0
-    /// @param burst for how long a client that uses nothing saves up
+    /// @param limit the amount allowed in each `period`, above 0
+    /// @param burst how long an idle client accumulates credit
     Rate(double limit, Duration period, Duration burst, long nowNanos) {
         this.nanosPerUnit = period.toNanos() / limit;
         this.burstNanos = burst.toNanos();
         this.paidNanos = new AtomicLong(nowNanos - burstNanos);
     }
 
-    /// Counts a use that has happened. 0 only asks; less than 0 takes back what was counted beforehand.
+    /// Charges a use that has happened. An amount of 0 only queries the debt, and a negative amount is a refund.
     ///
     /// @return how long until everything is paid; 0 if it is
     long charge(long nowNanos, long amount) {
@@ -44,8 +43,8 @@ final class Rate {
         return Math.max(0, owed);
     }
 
-    /// Counts a use that is about to happen, if nothing is owed. It may be larger than what was saved: else it could
-    /// never happen.
+    /// Charges an upcoming use if the account has no debt. The use may exceed the credit; otherwise a large one could
+    /// never be admitted.
     ///
     /// @return how long until it may happen; 0 if it was counted
     long admit(long nowNanos, long amount) {

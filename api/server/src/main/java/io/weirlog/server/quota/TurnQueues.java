@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. A request that finds neither a debt nor a queue takes no lock.
 final class TurnQueues {
     private static final String TASK = "quota-turns";
-    /// Many small requests go on together. What an account saves up meanwhile is not lost.
+    /// The minimum pause, so that small requests are released in batches. Credit that accrues meanwhile is not lost.
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
     /// A debt may shrink when an estimate is corrected, and a queue stays in memory until its next check.
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -191,7 +191,7 @@ final class TurnQueues {
         }
     }
 
-    /// Lets those go on whose turn has come because the account got something back.
+    /// Releases the waiters whose turn has come after a refund to the account.
     void refunded(Rate rate) {
         var queue = queues.get(rate);
         if (queue != null) {
@@ -244,7 +244,7 @@ final class TurnQueues {
         }
     }
 
-    /// Sends all who wait to the accounts that they have now, in their order. To be called after quotas have changed.
+    /// Moves all waiters to their current accounts, keeping their order. Must be called after quotas change.
     synchronized void reassign() {
         var all = new ArrayList<Waiter>();
         for (var queue : queues.values()) {

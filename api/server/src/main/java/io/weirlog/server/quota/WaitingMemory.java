@@ -18,7 +18,7 @@ final class WaitingMemory {
         this.freeBytes = bytesMax;
     }
 
-    /// What one waiting request holds.
+    /// The memory of one waiting request.
     final class Place implements MemoryBudget {
         private final List<String> owner;
         private long bytes;

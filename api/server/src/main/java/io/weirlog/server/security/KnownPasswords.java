@@ -15,21 +15,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// What passwords are checked by. Names that are no user's have something as well, which fits no password: so the same
-/// work and the same answers come of them.
+/// Supplies the credentials that passwords are checked against. An unknown user gets a fake credential that matches no
+/// password, so the work and the responses do not reveal whether a user exists.
 final class KnownPasswords {
-    /// As many as the Java client gives, where no user can be taken as an example.
+    /// The Java client's iteration count, used if no real credential can serve as a template.
     private static final int ITERATIONS_USUAL = 16_384;
 
     private static final int SALT_BYTES_USUAL = 32;
 
     private final Supplier<AccessImage> access;
-    /// For as long as there are no users at all.
+    /// The secret for fake credentials of a mechanism that no user has.
     private final byte[] ownSecret = new byte[32];
     private volatile Examples examples = new Examples(AccessImage.EMPTY, Map.of());
 
-    /// Real credentials that invented ones look like. They are looked for once after each change: of a mechanism that
-    /// nobody has, that means to go through all users.
+    /// Real credentials that serve as templates for fake ones. They are looked up once per change of the access
+    /// metadata, because an unused mechanism causes a scan of all users.
     private record Examples(AccessImage image, Map<ScramMechanism, ScramCredential> byMechanism) {
         static Examples in(AccessImage image) {
             var found = new EnumMap<ScramMechanism, ScramCredential>(ScramMechanism.class);
@@ -92,8 +92,8 @@ final class KnownPasswords {
         return Optional.ofNullable(user.credentials().get(mechanism));
     }
 
-    /// The salt must be the same whenever and whichever broker is asked, and nobody may work it out: it follows from
-    /// what is kept secret of a real user.
+    /// Builds a fake credential. Its salt must be unpredictable, yet the same on every broker and attempt, so it is
+    /// derived from a real user's secret key.
     private ScramCredential invented(AccessImage image, String user, ScramMechanism mechanism) {
         var example = Optional.ofNullable(examples(image).byMechanism().get(mechanism));
         var keys = new ScramKeys(mechanism.keyBytes());

@@ -16,7 +16,7 @@ final class LoginLimiter {
         T run() throws LoginRefused;
     }
 
-    /// @param proof what is checked, for the message: "password"
+    /// @param proof the kind of credential, for the error message, such as "password"
     LoginLimiter(String proof) {
         this(proof, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
@@ -26,7 +26,8 @@ final class LoginLimiter {
         this.working = new Semaphore(atOnceMax, true);
     }
 
-    /// Waits for its turn. Refuses as `OVERLOADED` if too many wait, or the turn does not come.
+    /// Runs the check once a permit is free. Fails with `OVERLOADED` if too many checks are waiting or the wait times
+    /// out.
     <T> T run(Check<T> check) throws LoginRefused {
         try {
             if (working.getQueueLength() >= WAITING_MAX || !working.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {

@@ -3,16 +3,15 @@ package io.weirlog.server.security;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody could not prove who they are. The message is for them, and the same for an unknown user and a wrong
-/// password.
+/// A login failed. The message goes to the client, and is the same for an unknown user and a wrong password.
 public final class LoginRefused extends Exception {
     private static final long serialVersionUID = 1;
 
-    /// Whether the client can do something about it.
+    /// The reason for the failure.
     public enum Cause {
-        /// What it showed proves nothing.
+        /// The credentials are invalid.
         CREDENTIALS,
-        /// Too many log in at the same time, or the issuer's keys are missing: it may try again.
+        /// Too many logins are in progress, or the issuer's keys are unavailable. The client may retry.
         OVERLOADED
     }
 
@@ -34,7 +33,7 @@ public final class LoginRefused extends Exception {
         this.expired = expired;
     }
 
-    /// What it showed was good once, and it can get the like again by itself.
+    /// Returns the failure for expired credentials, which the client can renew by logging in again.
     static LoginRefused expired(String message) {
         return new LoginRefused(Cause.CREDENTIALS, message, true);
     }

@@ -8,7 +8,8 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Says where a node does what anybody asks for who reaches it. That may be meant, so it is no problem.
+/// Lists the ports that remote clients can use without authorization. This may be intended, so these are notices rather
+/// than errors.
 public final class OpenPorts {
     private OpenPorts() {}
 
@@ -29,7 +30,7 @@ public final class OpenPorts {
         return notices;
     }
 
-    /// From other machines.
+    /// Whether other machines may be able to reach a port bound to this host.
     private static boolean isReachable(String host) {
         try {
             return !InetAddress.getByName(host).isLoopbackAddress();

@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/// Checks passwords that came in plain text. That takes some ten milliseconds of a processor each time, so that few are
-/// checked at a time, and one that was right is remembered: clients may send it with every call.
+/// Checks plaintext passwords. A check takes tens of milliseconds of CPU, so few run at once. Correct passwords are
+/// cached, because clients may send them with every call.
 final class PlainPasswords {
     private static final int REMEMBERED_MAX = 10_000;
 
@@ -25,7 +25,7 @@ final class PlainPasswords {
     private final byte[] secret = new byte[32];
     private final LoginLimiter work = new LoginLimiter("password");
 
-    /// That a password was right: its hash under this process' secret, for as long as the user has the credential.
+    /// A verified password, hashed with this process's secret. It is valid while the user has this credential.
     private record Proof(ScramCredential credential, SecretBytes hash) {}
 
     private record Attempt(String user, SecretBytes hash) {}
@@ -35,7 +35,7 @@ final class PlainPasswords {
         new SecureRandom().nextBytes(secret);
     }
 
-    /// Without the work, if it was done before; empty if not.
+    /// Returns the login if the password is cached as correct; empty otherwise.
     Optional<Login> remembered(String user, char[] password) {
         for (var mechanism : ScramMechanism.values()) {
             var proof = proofs.get(key(user, mechanism));
@@ -51,7 +51,7 @@ final class PlainPasswords {
         return Optional.empty();
     }
 
-    /// Kafka's tools can give each mechanism another password. Each of them is right, as it is by SCRAM.
+    /// Accepts the password of any mechanism, as SCRAM does. Kafka's tools can set a different one for each mechanism.
     Login check(String user, char[] password) throws LoginRefused {
         var credentials = passwords.user(user);
         var login = remembered(user, password);

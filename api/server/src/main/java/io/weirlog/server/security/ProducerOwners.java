@@ -5,7 +5,7 @@ import io.weirlog.server.request.ClientIdentity;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// A producer id carries a mark of its owner. So each broker can tell whose it is, and none has to store that.
+/// Encodes a producer id's owner as a mark inside the id, so that every broker can check it without storing anything.
 ///
 /// ```
 /// bit  63 .. 53 | 52 | 51 .. 32 | 31 .. 0

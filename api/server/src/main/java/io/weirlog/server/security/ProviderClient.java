@@ -38,7 +38,7 @@ import org.jose4j.lang.JoseException;
 /// Each fetch reads the authority and the bearer token anew, because Kubernetes replaces both files. Only the host and
 /// port that the operator has configured get the token: a redirect or the discovery document may name any other.
 final class ProviderClient {
-    /// For one document, with its redirects and its whole body.
+    /// The time limit for one document, including redirects and the whole body.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     static final int BODY_BYTES_MAX = 512 * 1024;
@@ -51,7 +51,7 @@ final class ProviderClient {
 
     private final OidcConfig config;
     private final Duration timeout;
-    /// The key set, or else the discovery document.
+    /// The URL of the key set if one is configured, otherwise that of the discovery document.
     private final URI configured;
 
     ProviderClient(OidcConfig config, Duration timeout) {

@@ -13,8 +13,8 @@ import io.weirlog.v1.AlterSettingsRequest;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What a request for a change says, for the trail. Fields of bytes are left out: ids that mean nothing to people, and
-/// what passwords and tokens are checked by.
+/// Summarizes a change request for the audit trail. Byte fields are omitted, because they hold binary ids and the
+/// verifiers of passwords and tokens.
 final class RequestSummary {
     private static final int DEPTH_MAX = 5;
     /// Quotes, and a colon or a comma.

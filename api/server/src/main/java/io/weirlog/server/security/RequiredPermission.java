@@ -9,19 +9,19 @@ public sealed interface RequiredPermission {
     /// A right to one resource, whether there is one of that name or not.
     record Right(Operation operation, ResourceType type, String name) implements RequiredPermission {}
 
-    /// The same right to some resource, whichever.
+    /// A right to at least one resource of the type.
     record Some(Operation operation, ResourceType type) implements RequiredPermission {}
 
-    /// The same right to all resources whose names begin so.
+    /// A right to all resources whose names begin with the prefix.
     record Every(Operation operation, ResourceType type, String prefix) implements RequiredPermission {}
 
-    /// One of two; the first is the one that is told to those who have none.
+    /// Either of two permissions. The error for a client that has neither names the first.
     record Either(RequiredPermission first, RequiredPermission second) implements RequiredPermission {}
 
-    /// To own the producer id of a batch.
+    /// Ownership of a batch's producer id.
     record ProducerId(long id, boolean inTransaction) implements RequiredPermission {}
 
-    /// To be somebody: to have logged in, or to have any right without it.
+    /// A login, or any rule that allows the anonymous client something.
     record Identity() implements RequiredPermission {}
 
     static Right cluster(Operation operation) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class RuleChecks {
     private RuleChecks() {}
 
-    /// What is wrong with the rule itself; empty if it is legal.
+    /// Returns why the rule is invalid; empty if it is valid.
     public static Optional<String> problem(AclRule rule, Roles roles) {
         if (!rule.getRole().isEmpty() && !roles.exists(rule.getRole())) {
             return Optional.of(AccessChecks.unknownRole(rule.getRole()));

@@ -25,7 +25,7 @@ final class ScramServer implements Authenticator.ScramExchange {
 
     private static final int NONCE_BYTES = 24;
     private static final SecureRandom RANDOM = new SecureRandom();
-    /// The attributes behind the nonce are extensions, which may be passed by.
+    /// Attributes after the nonce are extensions and are ignored.
     private static final Pattern FIRST = Pattern.compile("([ny],(?:a=([^,]*))?,)(n=([^,]+),r=([!-+\\--~]+)(?:,.*)?)");
     private static final Pattern FINAL = Pattern.compile("(c=([^,]+),r=([!-+\\--~]+)(?:,.*)?),p=([^,]+)");
     private static final Pattern ESCAPED = Pattern.compile("=(?!2C|3D)");
@@ -40,7 +40,7 @@ final class ScramServer implements Authenticator.ScramExchange {
     /// @param header that the final message has to repeat
     /// @param messages the first two of the exchange, without the header
     private record Begun(String user, Known known, String header, String clientNonce, String nonce, String messages) {
-        /// librdkafka before 2.6.1 puts its own part once more before the whole, as Kafka before 4.0 allows.
+        /// librdkafka before 2.6.1 repeats the client nonce before the combined nonce, which Kafka before 4.0 accepts.
         private boolean isNonce(String last) {
             return last.equals(nonce) || last.equals(clientNonce + nonce);
         }
@@ -103,7 +103,7 @@ final class ScramServer implements Authenticator.ScramExchange {
         for (int i = 0; i < signature.length; i++) {
             clientKey[i] ^= signature[i];
         }
-        // What was invented for an unknown user fits nothing: which of the two it was does not show.
+        // An unknown user's fake credential never matches, so the failure looks like that of a wrong password.
         if (!credential.storedKey().isEqualTo(keys.hash(clientKey))
                 || !former.known().real()) {
             throw passwords.refusal(former.user());

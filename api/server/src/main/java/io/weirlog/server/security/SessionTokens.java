@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 public final class SessionTokens {
     static final String PREFIX = "wls_";
     static final Duration LIFETIME = Duration.ofHours(12);
-    /// For so long a token counts as the password itself, which may change the user's credentials.
+    /// A token younger than this counts as a password login, and so may change the user's credentials.
     static final Duration FRESH = Duration.ofMinutes(1);
 
     private static final byte[] PURPOSE = "session".getBytes(StandardCharsets.US_ASCII);
@@ -50,7 +50,7 @@ public final class SessionTokens {
         this.clock = clock;
     }
 
-    /// @param known from before the user has proved the password: one that was changed meanwhile begins nothing
+    /// @param known the access metadata from before the exchange; if the password has changed since, no session starts
     public Session begin(ScramProof proof, AccessImage known) throws LoginRefused {
         var user = proof.user();
         var credentials = known.user(user).orElseThrow(BrokerAuthenticator::wrongPassword);

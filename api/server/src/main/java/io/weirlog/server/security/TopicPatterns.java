@@ -2,7 +2,7 @@ package io.weirlog.server.security;
 
 import com.google.re2j.Pattern;
 
-/// Which topics a subscription by pattern can mean.
+/// Determines which topic names a pattern subscription can match.
 public final class TopicPatterns {
     private static final String SPECIAL = "\\.+*?()|[]{}^$";
 
@@ -12,7 +12,7 @@ public final class TopicPatterns {
 
     private TopicPatterns() {}
 
-    /// What all names that match the regular expression (RE2 syntax) begin with; perhaps less than could be said.
+    /// Returns a prefix of all names that match the regular expression (RE2 syntax). It may not be the longest one.
     public static String prefix(String pattern) {
         if (pattern.indexOf('|') >= 0) {
             return "";

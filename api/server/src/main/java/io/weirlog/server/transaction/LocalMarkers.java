@@ -24,7 +24,7 @@ public final class LocalMarkers {
         this.log = log;
     }
 
-    /// What became of each, in their order, after this time at the latest.
+    /// Appends the markers and returns their results in order, within `waitMillisMax`.
     public CompletableFuture<List<MarkerAppendResult>> write(List<PartitionMarker> markers, long waitMillisMax) {
         var deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillisMax);
         return Futures.all(markers.stream()
@@ -34,7 +34,7 @@ public final class LocalMarkers {
                 .toList());
     }
 
-    /// Whether the partition needs the marker no more.
+    /// Whether the result is final, so that the marker need not be sent again.
     public static boolean isFinal(MarkerAppendResult outcome) {
         return switch (outcome) {
             case MarkerAppendResult.Written _,

@@ -16,7 +16,7 @@ public final class LocalTransactions {
     private final Coordinators<TransactionRequest, TransactionReply> coordinators;
     private final Supplier<CompletableFuture<Optional<String>>> topicCreation;
 
-    /// @param topicCreation one attempt to make the transactions' topic
+    /// @param topicCreation makes one attempt to create the transaction topic
     public LocalTransactions(
             Coordinators<TransactionRequest, TransactionReply> coordinators,
             Supplier<CompletableFuture<Optional<String>>> topicCreation) {
@@ -24,16 +24,15 @@ public final class LocalTransactions {
         this.topicCreation = topicCreation;
     }
 
-    /// Makes the topic that keeps the transactions: until it is there, none has a coordinator. Completes with nothing
-    /// once clients can be told of coordinators, or else with why they cannot yet. Fails as
+    /// Creates the transaction topic, without which there are no coordinators. Completes with an empty value once
+    /// clients can look up coordinators, or else with the reason why they cannot yet. Fails like
     /// [io.weirlog.metadata.MetadataClient#propose].
     public CompletableFuture<Optional<String>> makeTopic() {
         return topicCreation.get();
     }
 
-    /// Asks the coordinator of a transactional id. The answer comes in the coordinator's turn, which must not be held
-    /// up.
-    /// It may take as long as replicas are missing, so whoever waits needs a deadline.
+    /// Sends a request to the coordinator of a transactional id. The future completes in the coordinator's turn, so
+    /// callbacks must not block. It may stay pending while replicas are missing, so callers need a deadline.
     public CompletableFuture<Answer<TransactionReply>> ask(String transactionalId, TransactionRequest request) {
         return coordinators.ask(transactionalId, request);
     }

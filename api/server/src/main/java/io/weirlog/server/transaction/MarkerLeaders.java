@@ -5,13 +5,13 @@ import io.weirlog.common.TopicPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The way of markers to whoever leads their partitions.
+/// Routes transaction markers to the leaders of their partitions.
 public interface MarkerLeaders {
     /// Where a partition's marker has to go.
     sealed interface Place {
         record At(BrokerId leader) implements Place {}
 
-        /// Nobody leads it at the moment.
+        /// The partition currently has no leader.
         record Nowhere() implements Place {}
 
         /// The partition was deleted: it needs no marker.
@@ -25,6 +25,6 @@ public interface MarkerLeaders {
         return "partition " + partition;
     }
 
-    /// Tells of each marker, in their order, whether its partition has it for good. May fail.
+    /// Sends the markers and returns, in order, whether each is done and needs no retry. The future may fail.
     CompletableFuture<List<Boolean>> write(BrokerId leader, List<PartitionMarker> markers);
 }

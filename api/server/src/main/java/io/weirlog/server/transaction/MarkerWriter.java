@@ -25,20 +25,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out what this broker's coordinators have decided: takes each transaction that ends, and brings its
-/// markers to the leaders of its partitions, again and again until each has its own. What a coordinator has not got
-/// done when its life ends, the next one begins anew.
+/// Writes the markers of transactions that this broker's coordinators have committed or aborted. It retries until every
+/// partition has its marker. If a coordinator stops first, its successor starts over.
 ///
-/// There is one ending for each transactional id at most, so the coordinators' own bounds hold here, too.
+/// Each transactional id has at most one ending transaction, so the coordinators' limits also bound this class.
 public final class MarkerWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerWriter.class);
 
-    /// In one message.
+    /// The maximum number of markers in one request.
     static final int MARKERS_MAX = 1_000;
     private static final Backoff BACKOFF = new Backoff(20, 1_000);
     /// After so many attempts the coordinator learns which partitions lack the marker.
     private static final int ATTEMPTS_OVERDUE = 3;
-    /// After so many attempts somebody should hear of it.
+    /// A warning is logged after this many failed attempts.
     private static final int ATTEMPTS_QUIET = 10;
 
     private final MarkerLeaders leaders;
@@ -53,7 +52,7 @@ public final class MarkerWriter {
         this.timers = timers;
     }
 
-    /// Carries out all that this coordinator decides, as long as it lives.
+    /// Writes this coordinator's markers until it stops.
     void serve(Function<TransactionRequest, CompletableFuture<Answer<TransactionReply>>> coordinator) {
         new Service(coordinator).take();
     }
@@ -67,7 +66,7 @@ public final class MarkerWriter {
         }
     }
 
-    /// For one life of a coordinator.
+    /// Writes the markers of one coordinator instance.
     private final class Service {
         private final Function<TransactionRequest, CompletableFuture<Answer<TransactionReply>>> coordinator;
         private volatile boolean over;
@@ -76,12 +75,12 @@ public final class MarkerWriter {
             this.coordinator = coordinator;
         }
 
-        /// A transaction that ends, until all of its partitions know.
+        /// A decided transaction whose markers are not all written yet.
         private static final class Ending {
             private final TransactionReply.Ending what;
             /// The partitions that lack the marker. Guarded by this ending, as is `reported`.
             private final NavigableSet<TopicPartition> left;
-            /// How many were left when the coordinator last heard of them.
+            /// The number of remaining partitions in the last report to the coordinator.
             private int reported;
 
             Ending(TransactionReply.Ending what) {
@@ -94,7 +93,7 @@ public final class MarkerWriter {
                 return left.remove(partition) && left.isEmpty();
             }
 
-            /// Empty if the coordinator knows what is left.
+            /// Returns a report of the remaining partitions; empty if they have not changed since the last report.
             synchronized Optional<TransactionRequest> report() {
                 if (left.size() == reported) {
                     return Optional.empty();
@@ -136,8 +135,8 @@ public final class MarkerWriter {
                     .toList();
         }
 
-        /// Those that have been tried equally often go together, so that one which nobody can write holds up none that
-        /// is new.
+        /// Sends the markers, grouped by leader. Only markers with the same attempt count are batched, so that a stuck
+        /// marker does not delay new ones.
         private void send(List<Pending> all, int attempt) {
             if (over) {
                 return;
@@ -188,7 +187,7 @@ public final class MarkerWriter {
                             : Relay.problem(leader, failure).getMessage());
         }
 
-        /// @param why the first of them is not written
+        /// @param why the reason why the first marker was not written
         private void again(List<Pending> left, int attempt, String why) {
             if (left.isEmpty() || over) {
                 return;

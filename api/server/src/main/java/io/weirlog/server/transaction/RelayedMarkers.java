@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Brings markers to the leaders that the metadata name: this broker, or others by one call each.
+/// Sends markers to the leaders in the current metadata: directly to this broker, or in one call to each other broker.
 public final class RelayedMarkers implements MarkerLeaders {
     /// A partition that takes longer has no quorum, and is asked again.
     public static final int WAIT_MILLIS_MAX = 1_000;
-    /// For the way there and back.
+    /// The allowance for the network round trip.
     private static final int TRAVEL_MILLIS = 500;
 
     private final TopicLookup topics;
@@ -35,8 +35,8 @@ public final class RelayedMarkers implements MarkerLeaders {
         this.relay = relay;
     }
 
-    /// A coordinator answers only once its broker has followed the metadata with which partitions were added. So one
-    /// that is not there any more was deleted.
+    /// Locates the partition's leader. A coordinator replies only once its broker has the metadata under which the
+    /// partitions were added, so a partition cannot be missing merely because the metadata lag.
     @Override
     public Place place(TopicPartition partition) {
         return place(partition, topics.image());
@@ -92,7 +92,7 @@ public final class RelayedMarkers implements MarkerLeaders {
                 .build();
     }
 
-    /// Empty if there are too many, or one cannot be.
+    /// Decodes the markers; empty if there are too many or one is invalid.
     public static Optional<List<PartitionMarker>> read(WriteMarkersRequest request) {
         if (request.getMarkersCount() > MarkerWriter.MARKERS_MAX) {
             return Optional.empty();

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Transactional producers as one kind of coordinators.
+/// Plugs the transaction coordinator into the generic coordinator runtime.
 public final class TransactionKind implements CoordinatorKind<TransactionRequest, TransactionReply> {
     private static final Subject SUBJECT = new Subject("transaction", "transactions", "transactional_id");
 
@@ -25,7 +25,7 @@ public final class TransactionKind implements CoordinatorKind<TransactionRequest
     private final Supplier<CompletableFuture<Long>> producerIds;
     private final MarkerWriter markers;
 
-    /// @param producerIds gives one that nobody else has
+    /// @param producerIds allocates a unique producer id
     public TransactionKind(
             TransactionConfig config, Supplier<CompletableFuture<Long>> producerIds, MarkerWriter markers) {
         this.config = config;
@@ -106,7 +106,7 @@ public final class TransactionKind implements CoordinatorKind<TransactionRequest
         };
     }
 
-    /// At most one for each id, and one more.
+    /// Urgent requests are bounded: one completion report per transactional id, plus one poll for ending transactions.
     @Override
     public boolean isUrgent(TransactionRequest request) {
         return request instanceof TransactionRequest.TakeEndings

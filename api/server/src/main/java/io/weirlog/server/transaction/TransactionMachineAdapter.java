@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A [TransactionMachine] as its coordinator runs it: with encoded records, and with producer ids when it needs them.
+/// Adapts a [TransactionMachine] to the coordinator runtime: encodes its records and supplies it with producer ids.
 final class TransactionMachineAdapter implements CoordinatorMachine<TransactionRequest, TransactionReply> {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionMachineAdapter.class);
     private static final long LOG_INTERVAL_MILLIS = 60_000;
 
     private final TransactionMachine machine;
     private final Supplier<CompletableFuture<Long>> producerIds;
-    /// The next one, once it has been asked for.
+    /// The pending allocation of the next producer id, if any.
     private @Nullable CompletableFuture<Long> nextId;
     private long quietUntilMillis = Long.MIN_VALUE;
 
-    /// @param producerIds gives one that nobody else has, as a rule at once
+    /// @param producerIds allocates a unique producer id, usually without waiting
     TransactionMachineAdapter(TransactionMachine machine, Supplier<CompletableFuture<Long>> producerIds) {
         this.machine = machine;
         this.producerIds = producerIds;
     }
 
-    /// The topics that a broker has followed.
+    /// The partitions in the metadata that this broker has applied.
     private record Followed(MetadataImage image) implements KnownPartitions {
         @Override
         public long metadataIndex() {
@@ -47,7 +47,7 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
 
         @Override
         public boolean contains(TopicPartition partition) {
-            // Its coordinator alone writes to a partition of `__transactions`: a marker there would end its life.
+            // Only the coordinator may write to its partition of `__transactions`: a marker there would stop it.
             return image.partition(partition).isPresent()
                     && TransactionsTopic.in(image)
                             .filter(own -> own.id().equals(partition.topicId()))
@@ -85,7 +85,7 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
         }
     }
 
-    /// What needs an id before it has come is refused, and asked for again.
+    /// Gives the machine a producer id once one is allocated. Until then, requests that need one get a retriable error.
     private void giveProducerId() {
         if (!machine.needsProducerId()) {
             return;

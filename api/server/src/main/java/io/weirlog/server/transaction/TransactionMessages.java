@@ -27,7 +27,7 @@ public final class TransactionMessages {
         return producer(ref.getProducerId(), ref.getProducerEpoch());
     }
 
-    /// Empty if there can be no such producer.
+    /// Returns empty if the id or the epoch is out of range.
     public static Optional<Producer> producer(long id, int epoch) {
         return id >= 0 && epoch >= 0 && epoch <= Short.MAX_VALUE
                 ? Optional.of(new Producer(id, (short) epoch))
@@ -45,7 +45,7 @@ public final class TransactionMessages {
         return Uuids.partition(message.getTopicId(), message.getPartition());
     }
 
-    /// Empty if one of them cannot be.
+    /// Returns empty if any partition is invalid or listed twice.
     public static Optional<NavigableSet<TopicPartition>> partitions(List<TransactionPartition> messages) {
         var all = new TreeSet<TopicPartition>();
         messages.forEach(message -> partition(message).ifPresent(all::add));

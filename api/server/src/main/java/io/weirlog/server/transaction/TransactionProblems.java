@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What clients are told when a coordinator of transactions refuses something.
+/// Translates a transaction coordinator's refusals into errors for clients.
 public final class TransactionProblems {
     private static final long RETRY_MILLIS = 50;
     private static final Set<ErrorReason> ATTEMPT_ENDED = Set.of(
@@ -47,7 +47,7 @@ public final class TransactionProblems {
                 problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_TRANSACTION_IN_PROGRESS, refused, id);
             case BUSY, SHARE_FULL ->
                 retryable(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, refused, id);
-            // Its own broker may have to follow the metadata first; whoever leads the partition knows better.
+            // Retriable because the coordinator's metadata may lag behind those of the partition's leader.
             case UNKNOWN_PARTITION, ENDING ->
                 retryable(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, refused, id);
             case NO_PRODUCER_ID ->
@@ -67,7 +67,7 @@ public final class TransactionProblems {
                 code, reason, refused.message(), Map.of("transactional_id", ServerProblems.shortened(id)));
     }
 
-    /// Of a refusal that names the producer's epoch.
+    /// Builds an error that includes the producer's current epoch.
     private static Problem inEpoch(Status.Code code, ErrorReason reason, TransactionReply.Refused refused, String id) {
         return Problems.problem(
                 code,
@@ -171,7 +171,7 @@ public final class TransactionProblems {
                 "this attempt was abandoned: the client disconnected");
     }
 
-    /// Older nodes of the cluster would not know what to do.
+    /// Returns the error for a feature above the cluster's feature level, which older nodes could not handle.
     public static Problem unsupported(String what, Feature feature, int featureLevel) {
         return ServerProblems.unsupported(
                 "%s need feature level %d, and the cluster works at %d: once all nodes run a version that supports it, raise the level with: weirlog cluster upgrade"

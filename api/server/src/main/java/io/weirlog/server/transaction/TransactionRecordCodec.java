@@ -71,7 +71,7 @@ final class TransactionRecordCodec {
     }
 
     /// @param value empty for a tombstone
-    /// @throws MalformedRecordException if this is no record of ours, or one of a version that knows more
+    /// @throws MalformedRecordException if the record is invalid, or has content that only a newer version knows
     static TransactionRecord decode(ByteString key, Optional<ByteString> value) throws MalformedRecordException {
         try {
             var parsed = TransactionKeyRecord.parseFrom(key);

@@ -8,8 +8,8 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.CoordinatorTopic;
 import java.util.Optional;
 
-/// `__transactions`, the internal topic that keeps all transactional ids: compacted, each in one partition, whose
-/// leader is its coordinator. It is made when the first one is.
+/// `__transactions`, the compacted internal topic that stores the state of transactional ids. Each id maps to one
+/// partition, whose leader is its coordinator. The topic is created on first use.
 public final class TransactionsTopic {
     public static final CoordinatorTopic TOPIC =
             new CoordinatorTopic(InternalTopics.TRANSACTIONS, 16, InternalTopicRules.OF_TRANSACTIONS.configs());
