@@ -44,7 +44,7 @@ public final class Rebalancer implements AutoCloseable {
     private long term;
     private String logged = "";
 
-    /// @param quorum makes one attempt with this node's own member
+    /// @param quorum submits a command once, through this node's own quorum member
     public Rebalancer(
             Supplier<QuorumRole> role, Submitter quorum, MetadataFeed feed, BalanceCalls brokers, LiveConfig config) {
         this.role = role;

@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 
 /// Reads a configuration from all its sources and checks it as a whole.
 ///
-/// Of several values for one key the flag counts before the environment, that before the file, and that before the
-/// default. Values that do not count are still checked: they would surprise someone later.
+/// The precedence is flag, environment, file, default. Overridden values are still validated, because they could take
+/// effect later.
 public final class NodeConfigLoader {
     private NodeConfigLoader() {}
 
@@ -57,7 +57,7 @@ public final class NodeConfigLoader {
                 : new ConfigResult.Invalid(problems);
     }
 
-    /// One key's value, whatever is wrong with others: for commands that look for a node which runs already.
+    /// Returns one key's value and ignores all invalid settings. Commands use it to locate a running node.
     public static <T> T valueOf(ConfigSources sources, ConfigKey<T> key) {
         var settings = new HashMap<String, Setting>();
         key.defaultText().ifPresent(text -> put(settings, key.name(), text, new ConfigOrigin.Default()));
@@ -69,7 +69,7 @@ public final class NodeConfigLoader {
         return value(settings, key);
     }
 
-    /// All that was given, in ascending order of precedence.
+    /// Returns all explicit settings, in ascending order of precedence.
     private static List<Setting> given(ConfigSources sources, List<ConfigProblem> problems) {
         var given = new ArrayList<Setting>();
         sources.file().map(ConfigFile::read).ifPresent(content -> {
@@ -152,7 +152,7 @@ public final class NodeConfigLoader {
         return problems;
     }
 
-    /// A directory in another one would be taken for something foreign in it, and one given twice for a second disk.
+    /// Rejects nested directories, which would look like foreign files, and duplicates, which would count as two disks.
     private static List<ConfigProblem> directoryProblems(Map<String, Setting> settings) {
         var problems = new ArrayList<ConfigProblem>();
         var earlier = new ArrayList<Path>();
@@ -208,7 +208,7 @@ public final class NodeConfigLoader {
         return problems;
     }
 
-    /// What the others are told must be where the node listens.
+    /// Checks that this node's port in `controller.quorum` is the one that it listens on.
     private static void checkOwnPort(
             Map<String, Setting> settings, ConfigKey<Integer> key, OptionalInt told, List<ConfigProblem> problems) {
         if (told.isPresent() && told.getAsInt() != value(settings, key)) {

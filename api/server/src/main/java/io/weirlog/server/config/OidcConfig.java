@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// An OpenID provider whose tokens log clients in.
 ///
-/// @param keyPrefix of its keys in the configuration, for messages: `auth.oidc.` or `auth.oidc.providers.NAME.`
+/// @param keyPrefix the prefix of its configuration keys, for messages: `auth.oidc.` or `auth.oidc.providers.NAME.`
 /// @param roles absent: its tokens give no roles
 /// @param clockSkew how far its clock may differ from this node's
 public record OidcConfig(

@@ -161,7 +161,8 @@ final class OidcSettings {
                 value(ConfigKeys.AUTH_OIDC_CLOCK_SKEW));
     }
 
-    /// A named provider shares no names with anybody unless the operator says so.
+    /// A named provider's prefix defaults to its name and a colon, so that its users and roles do not clash with
+    /// others.
     private String prefix(ConfigKey<String> key) {
         return given(key)
                 .map(prefix -> prefix.equals(NONE) ? "" : prefix)

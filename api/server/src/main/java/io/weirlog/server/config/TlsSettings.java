@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The keys of TLS together.
+/// Reads and validates the TLS keys.
 final class TlsSettings {
     private TlsSettings() {}
 
-    /// With TLS off the files may be named all the same: commands for clients read the same variables.
+    /// The file keys may be set even with TLS off, because client commands read the same variables.
     static List<ConfigProblem> problems(Map<String, Setting> settings) {
         var mode = value(settings, ConfigKeys.TLS_MODE);
         if (mode == TlsMode.OFF) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// Sizes such as `64MiB` and durations such as `30s`, read and written; and times.
+/// Parses and formats sizes such as `64MiB` and durations such as `30s`, and parses times.
 public final class Units {
     private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18})\\s*([A-Za-z]*)");
@@ -40,14 +40,14 @@ public final class Units {
         return quantity(text, BYTES);
     }
 
-    /// A number with its unit: `ms`, `s`, `m` (or `min`), `h`, `d`. A bare number is refused with
-    /// [IllegalArgumentException], for nobody can tell seconds from milliseconds in it.
+    /// Parses a number with its unit: `ms`, `s`, `m` (or `min`), `h`, `d`. A bare number throws
+    /// [IllegalArgumentException], because it could mean seconds or milliseconds.
     public static Duration parseDuration(String text) {
         return Duration.ofMillis(quantity(text, MILLIS));
     }
 
-    /// The value of a topic's config as brokers take it, a plain number; times and sizes may be written with a
-    /// unit. What is no quantity stays as it is, to be refused by those who know the config.
+    /// Converts a topic config's duration or size with a unit to the plain number that brokers expect. Any other value
+    /// is returned unchanged, and is left to the config's own validation.
     public static String plainConfig(String key, String value) {
         if (PLAIN.matcher(value).matches()) {
             return value;
@@ -78,7 +78,7 @@ public final class Units {
         }
     }
 
-    /// In the largest unit that divides it, so that it reads back as the same number.
+    /// Formats a size in the largest unit that divides it, so that it parses back to the same number.
     public static String showBytes(long bytes) {
 
         int unit = 0;
@@ -90,7 +90,7 @@ public final class Units {
         return amount + BYTE_UNITS.get(unit);
     }
 
-    /// Rounded for people, with one digit after the point: `1.5 KiB`.
+    /// Formats a size for display, rounded to one decimal: `1.5 KiB`.
     public static String showSize(long bytes) {
         double amount = bytes;
         int unit = 0;
@@ -101,7 +101,7 @@ public final class Units {
         return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", amount, BYTE_UNITS.get(unit));
     }
 
-    /// In the largest unit that divides it, so that it reads back as the same duration (of whole milliseconds).
+    /// Formats a duration in the largest unit that divides it, so that it parses back to the same milliseconds.
     public static String showDuration(Duration duration) {
         long millis = duration.toMillis();
         if (millis == 0 || millis % 1_000 != 0) {
@@ -120,7 +120,7 @@ public final class Units {
     /// A time with its zone, as in ISO 8601 and RFC 3339. A blank may stand for the `T` and before the zone, which is
     /// `Z`, `UTC`, or an offset such as `+01:00`, `+0100` or `+01`.
     ///
-    /// @throws DateTimeParseException if it is none
+    /// @throws DateTimeParseException if the text is not such a time
     public static Instant parseTime(String text) {
         var parts = TIME.matcher(text.strip());
         if (!parts.matches()) {

@@ -33,7 +33,7 @@ public final class DelayedTopic {
         return configs;
     }
 
-    /// Below the feature level of queues, a topic of this name is a client's.
+    /// Returns whether this is the internal topic. Below the feature level of queues, the name is an ordinary topic's.
     public static boolean is(String topic, MetadataImage image) {
         return topic.equals(InternalTopics.DELAYED) && InternalTopics.isInternal(topic, image.featureLevel());
     }

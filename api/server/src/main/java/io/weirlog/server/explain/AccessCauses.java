@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 public final class AccessCauses {
     private AccessCauses() {}
 
-    /// What keeps the user from logging in.
+    /// Returns the reasons why the user may be unable to log in.
     public static List<AccessFinding> ofUser(AccessImage access, String principal, Instant now) {
         var findings = expiredTokens(access, principal, now);
         if (access.user(principal).isEmpty()
@@ -24,7 +24,7 @@ public final class AccessCauses {
         return findings;
     }
 
-    /// What the rules say, and how the user logs in where that is the question.
+    /// Returns the denying or missing rules, followed by the user's login problems.
     public static List<AccessFinding> ofAccess(
             AccessImage access, String principal, AccessExplanation explained, Instant now) {
         var findings = new ArrayList<AccessFinding>();
@@ -35,7 +35,7 @@ public final class AccessCauses {
         if (principal.isEmpty()) {
             return findings; // The question is about roles alone.
         }
-        // Who is allowed it has shown a certificate.
+        // If access is allowed, assume that a user without credentials logs in with a certificate.
         findings.addAll(
                 explained.decision() instanceof AccessDecision.Allowed
                         ? expiredTokens(access, principal, now)
@@ -52,7 +52,7 @@ public final class AccessCauses {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /// How somebody logs in.
+    /// Explains a user's credentials and roles.
     public static Explanation explainUser(AccessImage access, String principal, boolean isSuper, Instant now) {
         return Explanation.of(
                 AccessWords.summary(access, principal, isSuper),
@@ -61,9 +61,9 @@ public final class AccessCauses {
                 0);
     }
 
-    /// Whether somebody may do something.
+    /// Explains whether a user may perform an operation.
     ///
-    /// @param explained by the rules, which decide unless the verdict does
+    /// @param explained the decision of the access rules, which applies only if `verdict` is `OPEN`
     public static Explanation explainAccess(
             AccessImage access,
             String principal,

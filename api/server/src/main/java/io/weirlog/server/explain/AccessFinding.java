@@ -4,7 +4,7 @@ import io.weirlog.metadata.access.AccessRule;
 import java.util.List;
 import java.util.Optional;
 
-/// What keeps a user from doing something.
+/// A reason why a user cannot log in or perform an operation.
 public sealed interface AccessFinding extends Finding {
     String principal();
 
@@ -13,16 +13,16 @@ public sealed interface AccessFinding extends Finding {
         return Optional.empty();
     }
 
-    /// @param rule denies it
+    /// @param rule the rule that denies the operation
     record Denied(String principal, AccessRule rule) implements AccessFinding {}
 
-    /// No rule allows it.
+    /// No rule allows the operation.
     ///
-    /// @param missing would allow it
+    /// @param missing a rule that would allow it
     /// @param elsewhere rules that decide it for some addresses only
     record RuleMissing(String principal, AccessRule missing, List<AccessRule> elsewhere) implements AccessFinding {}
 
-    /// Neither password nor token: only a certificate, or somebody else's word, can prove who that is.
+    /// The user has neither a password nor a token, so only a certificate or an external provider can authenticate it.
     record NoCredentials(String principal) implements AccessFinding {}
 
     record TokenExpired(String principal, String id, Optional<Since> since) implements AccessFinding {}

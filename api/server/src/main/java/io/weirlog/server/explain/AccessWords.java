@@ -8,7 +8,7 @@ import io.weirlog.v1.FindingKind;
 import java.util.List;
 import java.util.Map;
 
-/// What keeps users from doing something, in words.
+/// The texts of findings about access.
 final class AccessWords {
     private AccessWords() {}
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class AppendCauses {
     private AppendCauses() {}
 
-    /// What refuses appends first, then what has refused some, then what makes them slow.
+    /// Returns the current causes of refusals, then recent refusals, then the causes of slowness.
     public static List<Finding> of(Snapshot snapshot, TopicPartition id) {
         var leader = snapshot.image().partition(id).flatMap(PartitionImage::leader);
         var findings = new ArrayList<Finding>();
@@ -48,7 +48,7 @@ public final class AppendCauses {
         return PartitionCauses.isUnserved(finding) || finding instanceof PartitionFinding.TooFewInSync;
     }
 
-    /// Readers that are held back do not concern writers.
+    /// Only an out-of-sync replica counts. Blocked readers do not slow down writers.
     private static boolean slows(PartitionFinding finding) {
         return finding instanceof PartitionFinding.OutOfSync;
     }

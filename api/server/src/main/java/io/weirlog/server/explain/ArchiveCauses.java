@@ -57,8 +57,8 @@ public final class ArchiveCauses {
         return Stream.concat(leaders, ofTopics(lag)).toList();
     }
 
-    /// Returns notices for a health check. They are no problems: an outage of the store must not stop a rolling
-    /// restart.
+    /// Returns notices for a health check. They do not count as problems, because an outage of the store must not stop
+    /// a rolling restart.
     public static List<String> notices(Snapshot snapshot) {
         var keeps = snapshot.answers().archiveStores().stream()
                 .filter(BrokerArchiveStatus::hasLongerKeep)

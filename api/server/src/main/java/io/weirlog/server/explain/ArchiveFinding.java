@@ -20,7 +20,7 @@ public sealed interface ArchiveFinding extends Finding {
     /// @param problem the failure of an upload; empty if none failed
     record Behind(String topic, long bytes, Duration lag, String problem) implements ArchiveFinding {}
 
-    /// @param loss the topic's first
+    /// @param loss the topic's first loss
     record Lost(String topic, ArchiveLoss loss) implements ArchiveFinding {}
 
     record Unverified(String topic, Duration age, String problem) implements ArchiveFinding {}

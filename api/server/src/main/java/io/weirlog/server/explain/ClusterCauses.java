@@ -16,14 +16,14 @@ import java.util.TreeMap;
 
 /// Finds out what is wrong with brokers and controllers.
 public final class ClusterCauses {
-    /// Groups load for a moment wherever a leader changes.
+    /// Shorter loading is not reported, because groups load briefly after every leader change.
     private static final Duration LOADING_MIN = Duration.ofSeconds(5);
 
     private ClusterCauses() {}
 
-    /// The worst first.
+    /// Returns the findings, the most severe first.
     ///
-    /// @param now to tell times by that brokers have given as durations
+    /// @param now converts the durations that brokers report into instants
     public static List<ClusterFinding> of(Snapshot snapshot, Instant now) {
         var findings = new ArrayList<ClusterFinding>();
         if (!snapshot.hasActiveController()) {
@@ -59,7 +59,7 @@ public final class ClusterCauses {
         return findings;
     }
 
-    /// What is wrong with one broker, and then why it should not be stopped.
+    /// Returns one broker's problems, followed by any reasons not to stop it.
     public static List<Finding> ofBroker(Snapshot snapshot, BrokerId broker, Instant now) {
         var findings = new ArrayList<Finding>();
         for (var finding : of(snapshot, now)) {
@@ -79,7 +79,7 @@ public final class ClusterCauses {
                             .toList()));
         }
         var silent = snapshot.voters().map(voters -> voters.againstStopOf(broker.value()));
-        // Without an answer of the active controller, this stop could be the one too many.
+        // If the active controller did not answer, assume that this stop could cost the quorum its majority.
         if (snapshot.hasActiveController() && !silent.equals(Optional.of(List.of()))) {
             findings.add(new ClusterFinding.VoteNeeded(broker, silent.orElse(List.of())));
         }
@@ -166,7 +166,7 @@ public final class ClusterCauses {
 
     /// The finding about the full directory that has `folder` in it.
     ///
-    /// @param topic in question: whoever asks about one need not know of others
+    /// @param topic the only topic that the finding names, because the caller need not know of others
     static Optional<ClusterFinding.DirectoryFull> full(
             Snapshot snapshot, BrokerId broker, String folder, String topic) {
         return snapshot.answers().of(broker).stream()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What is so with brokers and controllers.
+/// A finding about brokers or controllers.
 public sealed interface ClusterFinding extends Finding {
     @Override
     default Optional<Since> since() {
@@ -17,16 +17,16 @@ public sealed interface ClusterFinding extends Finding {
 
     record NoActiveController() implements ClusterFinding {}
 
-    /// @param all how many vote
+    /// @param all the number of voters
     record SilentControllers(List<Integer> silent, int all) implements ClusterFinding {}
 
     /// @param lacking how many partitions have a replica there that is not in sync
     record OutOfService(BrokerId broker, Optional<Since> since, int lacking) implements ClusterFinding {}
 
-    /// It is in service, and did not answer.
+    /// The broker is not fenced, but did not answer.
     record Silent(BrokerId broker) implements ClusterFinding {}
 
-    /// @param directory with the reason
+    /// @param directory the path, a colon and the reason
     record DirectoryFailed(BrokerId broker, String directory, Optional<Since> since, Optional<DirectoryAdvice> advice)
             implements ClusterFinding {}
 
@@ -37,14 +37,14 @@ public sealed interface ClusterFinding extends Finding {
 
     /// No more than `disk.reserve` is left.
     ///
-    /// @param topics whose records could make room, the largest first
+    /// @param topics the topics that could free space, the largest first
     record DirectoryFull(BrokerId broker, String directory, Optional<Since> since, List<String> topics)
             implements ClusterFinding {}
 
-    /// It cannot serve the groups yet that lie in so many partitions of `__offsets`.
+    /// The broker is still loading the groups of this many partitions of `__offsets`.
     record GroupsLoading(BrokerId broker, int partitions, Optional<Since> since) implements ClusterFinding {}
 
-    /// So many of its replicas leave the in-sync sets and join them again and again.
+    /// This many of the broker's replicas keep leaving and rejoining the in-sync sets.
     record ReplicasFlap(BrokerId broker, int replicas) implements ClusterFinding {}
 
     /// A disk will be full soon.
@@ -56,34 +56,34 @@ public sealed interface ClusterFinding extends Finding {
     /// @param liveBytes after the last collection that looked at all of the heap
     record HeapNearlyFull(BrokerId broker, long liveBytes, long maxBytes) implements ClusterFinding {}
 
-    /// @param logs that are not compacted, since that failed
+    /// @param logs the number of logs whose compaction failed
     record CompactionFails(BrokerId broker, int logs) implements ClusterFinding {}
 
     record ScrubOverdue(BrokerId broker, String directory, long days) implements ClusterFinding {}
 
-    /// @param inputs what it got from other brokers that makes no sense: how often since its start, by kind
+    /// @param inputs the counts of invalid messages from other brokers since its start, by kind
     record PeersRefused(BrokerId broker, Map<String, Long> inputs) implements ClusterFinding {}
 
-    /// @param times that it has registered within the last half hour
+    /// @param times how often the broker has registered within the last half hour
     record Restarts(BrokerId broker, int times, Optional<Since> since) implements ClusterFinding {}
 
     /// @param nodes by version
     record VersionsDiffer(Map<String, List<BrokerId>> nodes) implements ClusterFinding {}
 
     /// @param nodes by their transitional mode
-    /// @param connections that are open in plain text at these nodes, by listener
+    /// @param connections the counts of open plain-text connections at these nodes, by listener
     record PlaintextAccepted(Map<TlsMode, List<BrokerId>> nodes, Map<String, Integer> connections)
             implements ClusterFinding {}
 
-    /// It should not be stopped.
+    /// The broker should not be stopped.
     ///
-    /// @param unavailable nobody else could lead these
-    /// @param underMinInSync these could not acknowledge records to those who wait for all
+    /// @param unavailable the partitions that no other broker could lead
+    /// @param underMinInSync the partitions that would fall below `min.insync.replicas`
     record Needed(BrokerId broker, List<PartitionName> unavailable, List<PartitionName> underMinInSync)
             implements ClusterFinding {}
 
-    /// Without it the other controllers could be no majority.
+    /// Stopping this node may leave the controllers without a majority.
     ///
-    /// @param silent the reason; empty: the active controller did not answer
+    /// @param silent the controllers that are unreachable or far behind; empty if the active one did not answer
     record VoteNeeded(BrokerId broker, List<Integer> silent) implements ClusterFinding {}
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What is so with brokers and controllers, in words.
+/// The texts of findings about brokers and controllers.
 final class ClusterWords {
     private ClusterWords() {}
 

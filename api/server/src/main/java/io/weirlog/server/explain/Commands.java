@@ -10,39 +10,39 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Commands as a shell takes them, whatever names are in them.
+/// Builds shell commands, quoting any names in them safely.
 final class Commands {
-    /// A word that begins with `=` is a program's name for zsh.
+    /// Words that need no quotes. A leading `=` needs them, because zsh expands it to a program's path.
     private static final Pattern PLAIN = Pattern.compile("[\\w@%+:,./-][\\w@%+=:,./-]*");
 
     private Commands() {}
 
-    /// @param command behind `weirlog`, in our own words
-    /// @param names of what it is about, each quoted if it has to be
+    /// @param command the subcommand, which is trusted and not quoted
+    /// @param names the positional arguments, quoted where needed
     static String weirlog(String command, Object... names) {
         return line(command, Arrays.asList(names), "");
     }
 
-    /// @param names of what the command is about
-    /// @param options as a shell takes them
+    /// @param names the positional arguments, quoted where needed
+    /// @param options the options, already quoted for a shell
     static String line(String command, List<?> names, String options) {
         var texts = names.stream().map(Object::toString).toList();
         var words = texts.stream().map(Commands::word).collect(Collectors.joining(" "));
-        // Behind `--` nothing is an option.
+        // A name that starts with a dash goes after `--`, so that it is not parsed as an option.
         var parts = texts.stream().anyMatch(text -> text.startsWith("-"))
                 ? Stream.of("weirlog", command, options, "--", words)
                 : Stream.of("weirlog", command, words, options);
         return parts.filter(part -> !part.isEmpty()).collect(Collectors.joining(" "));
     }
 
-    /// Aborts what a producer has left open in one partition.
+    /// Returns the command that aborts a producer's open transaction in one partition.
     static String abortIn(PartitionName partition, long producerId) {
         var topic = partition.topic();
         return "weirlog transaction abort --topic" + (topic.startsWith("-") ? "=" + quoted(topic) : " " + word(topic))
                 + " --partition " + partition.partition() + " --producer-id " + producerId;
     }
 
-    /// An argument by itself. One that begins with `@` names a file of arguments, unless there are two of them.
+    /// Quotes one argument. A leading `@` is doubled, because it would otherwise name an argument file.
     private static String word(String text) {
         return quoted(text.startsWith("@") ? "@" + text : text);
     }
@@ -51,8 +51,8 @@ final class Commands {
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
-    /// Adds or removes a rule. Empty if the options cannot name it: to them, a name that ends with `*` is the beginning
-    /// of others.
+    /// Returns the command that adds or removes a rule. The list is empty for a literal name that ends with `*`, which
+    /// the command would read as a prefix.
     static List<String> acl(String verb, AccessRule rule) {
         var resource = rule.resource();
         if (!resource.prefix() && !resource.isEveryName() && resource.name().endsWith("*")) {

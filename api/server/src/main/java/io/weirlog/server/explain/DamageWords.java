@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// A damaged replica, in words.
+/// The texts of findings about damaged replicas.
 public final class DamageWords {
     private static final int RANGES_NAMED_MAX = 5;
 

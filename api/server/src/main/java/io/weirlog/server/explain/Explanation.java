@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// @param roots the worst first
 /// @param leftOut how many more findings there are
 public record Explanation(String summary, List<Root> roots, int leftOut) {
-    /// More would hide what matters.
+    /// More findings would bury the important ones.
     private static final int FINDINGS_MAX = 50;
     /// The limit for each kind, if there are too many findings: thousands of one kind would hide the others.
     private static final int ALIKE_MAX = 10;
@@ -34,7 +34,7 @@ public record Explanation(String summary, List<Root> roots, int leftOut) {
 
     /// Lists the findings side by side, in their order.
     ///
-    /// @param notLookedAt things in trouble that there are no findings about
+    /// @param notLookedAt the number of affected items that were not examined
     static Explanation of(String summary, List<? extends Finding> findings, int notLookedAt) {
         return shortened(
                 summary, findings.stream().map(one -> root(one, List.of())).toList(), notLookedAt);

@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Puts together what there is to say of one subject.
+/// Assembles the findings about one subject, such as a topic or a broker, into an explanation.
 public final class Explanations {
     private static final Duration SLOW_MIN = Duration.ofSeconds(1);
     private static final Duration AT_WORK_MAX = Duration.ofSeconds(10);
 
     private Explanations() {}
 
-    /// @param troubled those that the snapshot was taken for
+    /// @param troubled the affected partitions that the snapshot covers
     /// @param more how many other partitions are in trouble
     /// @param groups the current state of [Snapshot#laggingGroups]
     public static Explanation cluster(
@@ -61,14 +61,14 @@ public final class Explanations {
                 more);
     }
 
-    /// A broker that is out of service lacks thousands of replicas for one reason.
+    /// Returns whether the finding about a down or silent broker covers this follower, as it may thousands of others.
     private static boolean isToldByBroker(PartitionFinding finding) {
         return finding instanceof PartitionFinding.OutOfSync(var _, var _, var leads, var _, var trouble)
                 && !leads
                 && (trouble instanceof ReplicaTrouble.OutOfService || trouble instanceof ReplicaTrouble.Silent);
     }
 
-    /// Partitions that brokers have said to be out of service or damaged there: the metadata may not show that.
+    /// Returns the partitions that brokers report as offline or damaged, which the metadata may not show.
     private static List<TopicPartition> failed(Collection<BrokerReport> reports) {
         return reports.stream()
                 .flatMap(report -> report.replicas().entrySet().stream())
@@ -102,7 +102,7 @@ public final class Explanations {
         };
     }
 
-    /// @param looked those that the snapshot was taken for
+    /// @param looked the partitions that the snapshot covers
     /// @param more how many other partitions are in trouble
     public static Explanation topic(
             Snapshot snapshot, TopicImage asked, Collection<TopicPartition> looked, int more, Instant now) {
@@ -134,8 +134,8 @@ public final class Explanations {
                 more);
     }
 
-    /// A transaction that was written to just now is nothing to look at, unless somebody asks about its partition. A
-    /// time in the future was made up by the producer, and says nothing.
+    /// Returns whether the finding is about a recently active transaction, which a topic's explanation omits. The
+    /// producer sets the timestamp, so one far in the future does not count as recent.
     private static boolean isAtWork(PartitionFinding finding, Instant now) {
         return finding instanceof PartitionFinding.ReadersHeldBack held
                 && Duration.between(held.appended(), now).abs().compareTo(AT_WORK_MAX) < 0;
@@ -193,7 +193,7 @@ public final class Explanations {
         SetupCauses.of(snapshot.image()).stream()
                 .filter(one -> one.broker().equals(broker))
                 .forEach(findings::add);
-        // Why nobody else can take over.
+        // Add the reasons why other replicas cannot take over.
         var check = snapshot.image().canStop(broker);
         var needing = with(check.unavailable(), check.underMinInSync());
         outOfSync(snapshot, asked.stream().filter(needing::contains).toList())
@@ -234,7 +234,7 @@ public final class Explanations {
                 .map(PartitionFinding.OutOfSync.class::cast);
     }
 
-    /// Appends that the broker has said to be slow.
+    /// Returns the broker's recent appends that took at least `SLOW_MIN`.
     private static List<Finding> slow(Snapshot snapshot, BrokerId broker) {
         var findings = new ArrayList<Finding>();
         snapshot.answers()
@@ -248,7 +248,7 @@ public final class Explanations {
         return findings;
     }
 
-    /// What keeps partitions from being written: groups and transactions do not go on without them.
+    /// Returns the findings that block writes to these partitions, and so stall groups and transactions.
     public static List<PartitionFinding> blocking(Snapshot snapshot, Collection<TopicPartition> ids) {
         return partitions(snapshot, ids).stream()
                 .filter(one -> PartitionCauses.isUnserved(one) || one instanceof PartitionFinding.TooFewInSync)
@@ -268,15 +268,15 @@ public final class Explanations {
         return Explanation.of(GroupWords.summary(group), both(outside, own), 0);
     }
 
-    /// @param blocking of the partitions that the transaction has written to
+    /// @param blocking the findings that block the transaction's partitions
     public static Explanation transaction(
             DescribeTransactionResponse transaction, List<? extends PartitionFinding> blocking) {
         return Explanation.of(
                 TransactionWords.summary(transaction), both(blocking, TransactionCauses.of(transaction)), 0);
     }
 
-    /// @param finding that nobody answers
-    /// @param blocking of the partition whose leader should
+    /// @param finding the finding that the coordinator is unavailable
+    /// @param blocking the findings that block the coordinator's partition
     public static Explanation noCoordinator(Finding finding, List<? extends PartitionFinding> blocking) {
         return Explanation.of(Words.of(finding).what(), both(blocking, List.of(finding)), 0);
     }

@@ -2,7 +2,7 @@ package io.weirlog.server.explain;
 
 import java.util.Optional;
 
-/// Something that is so, with what is known of its cause. [Words] says it.
+/// An observed condition, with the known facts about its cause. [Words] turns it into text.
 public sealed interface Finding
         permits AccessFinding,
                 ArchiveFinding,
@@ -16,6 +16,6 @@ public sealed interface Finding
                 SetupFinding,
                 ThrottleFinding,
                 TransactionFinding {
-    /// Empty if nobody knows.
+    /// Returns when the condition began, or empty if that is unknown.
     Optional<Since> since();
 }

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds out why a group does not move, or is behind, from what its coordinator says of it.
+/// Finds out why a group is stuck or lagging, from its coordinator's description.
 public final class GroupCauses {
-    /// Of a group at work the latest records are always unread.
+    /// A shorter lag is normal, because an active group always has some unread records.
     private static final Duration BEHIND_MIN = Duration.ofSeconds(10);
 
     /// The age of an unread record from which its group may count as stuck. Most clients commit more often.
@@ -45,7 +45,7 @@ public final class GroupCauses {
                 .toList();
     }
 
-    /// The worst first.
+    /// Returns the findings, the most severe first.
     ///
     /// @param stalled as the coordinator last measured; a partition that has moved since is not stuck
     static List<GroupFinding> of(DescribeGroupResponse group, List<StalledPartition> stalled, Instant now) {
@@ -106,7 +106,7 @@ public final class GroupCauses {
                 .toList();
     }
 
-    /// @param revoked what is being let go of: who waits for that has been named
+    /// @param revoked the partitions being revoked; another finding already names the members that wait for them
     private static Optional<GroupFinding> rebalance(
             String group, GroupDelay delay, Set<PartitionName> revoked, Instant now) {
         return switch (delay.getKind()) {
@@ -230,7 +230,7 @@ public final class GroupCauses {
                 .toList();
     }
 
-    /// A coordinator counts from when it began to be one.
+    /// Returns when the delay began. A coordinator counts only the time since it took over.
     private static Optional<Since> lasting(GroupDelay delay, Instant now) {
         return delay.hasLastsFor()
                 ? Optional.of(Since.exactly(now.minus(duration(delay.getLastsFor()))))

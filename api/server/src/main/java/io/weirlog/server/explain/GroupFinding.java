@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What is so with a consumer group.
+/// A finding about a consumer group.
 public sealed interface GroupFinding extends Finding {
     String group();
 
-    /// A member has not let go of partitions that others are to get.
+    /// A member has not released partitions that are being reassigned to others.
     ///
-    /// @param silent how long the member has not been heard of
-    /// @param fenced after which others get the partitions anyway
-    /// @param waiting for them
+    /// @param silent the time since the member's last contact
+    /// @param fenced the time left until others get the partitions anyway
+    /// @param waiting the members that wait for the partitions
     record RevocationPending(
             String group,
             String member,
@@ -23,11 +23,11 @@ public sealed interface GroupFinding extends Finding {
             List<String> waiting)
             implements GroupFinding {}
 
-    /// Partitions are about to be shared out anew.
+    /// The group is rebalancing.
     ///
     /// @param cause in plain words; may be empty
     /// @param awaited members that have to do something first
-    /// @param ends after which the group goes on without them
+    /// @param ends the time left until the group continues without them
     record Rebalances(String group, String cause, List<String> awaited, Optional<Since> since, Optional<Duration> ends)
             implements GroupFinding {}
 
@@ -36,19 +36,19 @@ public sealed interface GroupFinding extends Finding {
 
     /// Records wait to be read.
     ///
-    /// @param partitions that are behind, the one whose record waits longest first
-    /// @param others how many partitions are not
+    /// @param partitions the lagging partitions, ordered by their oldest unread record
+    /// @param others the number of partitions that are not lagging
     record Behind(String group, List<PartitionBehind> partitions, int others, Optional<Since> since)
             implements GroupFinding {}
 
     /// Members own partitions with unread records, and do not advance in them.
     ///
-    /// @param partitions the one whose record waits longest first
+    /// @param partitions the stuck partitions, ordered by their oldest unread record
     record Stuck(String group, List<PartitionBehind> partitions, Optional<Since> since) implements GroupFinding {}
 
-    /// Partitions now begin after the committed offsets.
+    /// The log start offsets have passed the committed offsets.
     ///
-    /// @param offsets how many lie between, in all of them
+    /// @param offsets the total number of skipped offsets
     record RecordsLost(String group, List<PartitionName> partitions, long offsets) implements GroupFinding {
         @Override
         public Optional<Since> since() {
@@ -58,12 +58,12 @@ public sealed interface GroupFinding extends Finding {
 
     /// @param offset of the first unread record
     /// @param age how long the first record has waited
-    /// @param member that reads the partition; empty: nobody does
+    /// @param member the partition's owner; empty if it is unassigned
     record PartitionBehind(PartitionName partition, long offset, long records, Duration age, Optional<String> member) {}
 
-    /// Nobody can answer for the group now.
+    /// The group's coordinator is unavailable.
     ///
-    /// @param message of whoever was asked
+    /// @param message the error of the failed request
     record NoCoordinator(String group, String message) implements GroupFinding {
         @Override
         public Optional<Since> since() {

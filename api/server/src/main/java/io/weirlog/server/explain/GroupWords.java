@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// What is so with groups, in words.
+/// The texts of findings about groups.
 final class GroupWords {
     private GroupWords() {}
 

@@ -18,12 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Partitions that nobody leads: why that is so, and what it would cost to let one of the replicas lead that are
-/// there.
+/// Finds out why partitions have no leader, and which records an unclean election would lose.
 public final class LeaderlessPartitions {
     private LeaderlessPartitions() {}
 
-    /// At most `max` of them, in the order of their topics' names.
+    /// Returns at most `max` leaderless partitions, ordered by topic name.
     public static List<TopicPartition> in(MetadataImage image, int max) {
         return image.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
@@ -33,8 +32,8 @@ public final class LeaderlessPartitions {
                 .toList();
     }
 
-    /// Who should lead each of these after an unclean election: whoever has the most complete log. Nobody for a
-    /// partition of which no log is known.
+    /// Returns each leaderless partition's best candidate for an unclean election: the replica with the most complete
+    /// log. Partitions without a reported log are omitted.
     public static Map<TopicPartition, BrokerId> candidates(
             MetadataImage image, Collection<TopicPartition> partitions, BrokerReports.Answers answers) {
         var candidates = new HashMap<TopicPartition, BrokerId>();
@@ -48,7 +47,7 @@ public final class LeaderlessPartitions {
         return candidates;
     }
 
-    /// The replicas of these that are in service, but did not answer or are still opening their logs.
+    /// Returns the leaderless partitions' replicas that are in service, but are silent or still opening their logs.
     public static List<BrokerId> silentReplicas(
             MetadataImage image, Collection<TopicPartition> partitions, BrokerReports.Answers answers) {
         return partitions.stream()
@@ -113,7 +112,7 @@ public final class LeaderlessPartitions {
                 }));
     }
 
-    /// At the first feature level the machine takes the first replica that is there.
+    /// Returns the winner of an unclean election. At feature level 1 that is the first replica in service.
     private static Optional<BrokerId> elected(MetadataImage image, PartitionImage partition, List<LogEnd> logs) {
         return Feature.ELECTIONS_NAME_CANDIDATES.isIn(image.featureLevel())
                 ? logs.stream().map(LogEnd::broker).findFirst()
@@ -127,8 +126,8 @@ public final class LeaderlessPartitions {
                 .findFirst();
     }
 
-    /// What speaks against an election at the first feature level, where the machine takes the first replica in
-    /// service: that one lacks what another one has.
+    /// Returns a warning if an election at feature level 1, which picks the first replica in service, would lose
+    /// records that another replica has.
     public static Optional<String> avoidableLoss(
             MetadataImage image, Collection<TopicPartition> partitions, BrokerReports.Answers answers) {
         for (var id : partitions) {

@@ -19,18 +19,18 @@ import java.util.stream.Stream;
 public final class PartitionCauses {
     private PartitionCauses() {}
 
-    /// Whether a replica is not in sync. One that a move is about to add is not missed yet.
+    /// Returns whether a replica is out of sync, ignoring replicas that a reassignment is still adding.
     public static boolean isUnderReplicated(PartitionImage partition) {
         return !partition.inSyncReplicas().containsAll(partition.settledReplicas());
     }
 
-    /// The partitions of a topic that the metadata show to be in trouble, those without a leader first.
+    /// Returns a topic's leaderless partitions, followed by its under-replicated ones.
     public static List<TopicPartition> inTrouble(TopicImage topic) {
         return leaderlessFirst(Stream.of(topic), (_, partition) -> isUnderReplicated(partition));
     }
 
-    /// The partitions of all topics that are in trouble for more than a broker that is out of service: that one
-    /// explains thousands of missing replicas by itself.
+    /// Returns the partitions that are leaderless, are below `min.insync.replicas`, or have an out-of-sync replica on
+    /// an unfenced broker. A fenced broker's own finding covers the rest, which may be thousands.
     public static List<TopicPartition> inTrouble(MetadataImage image) {
         return leaderlessFirst(
                 image.topics().stream(),
@@ -66,7 +66,7 @@ public final class PartitionCauses {
                         .map(partition -> new TopicPartition(topic.id(), partition.partition())));
     }
 
-    /// The worst first.
+    /// Returns the partition's findings, the most severe first.
     public static List<PartitionFinding> of(Snapshot snapshot, TopicPartition id) {
         var findings = new ArrayList<PartitionFinding>();
         var topic = snapshot.image().topic(id.topicId());
@@ -111,7 +111,7 @@ public final class PartitionCauses {
         if (partition.leader().isEmpty() || inSync >= needed) {
             return Optional.empty();
         }
-        // So many replicas may be missing; the next one that left was the one too many.
+        // Up to `spare` replicas may be missing. The problem began when one more left the in-sync set.
         var spare = Math.max(0, partition.settledReplicas().size() - needed);
         var since = partition.settledReplicas().stream()
                 .flatMap(replica -> snapshot.times().outOfSync(id, replica).stream())
@@ -160,7 +160,7 @@ public final class PartitionCauses {
                 .orElseGet(ReplicaTrouble.Unknown::new);
     }
 
-    /// What the replica's own broker says of it.
+    /// Converts the outage that the replica's own broker reports.
     private static ReplicaTrouble byItself(Outage outage) {
         return switch (outage.end()) {
             case OPENING -> new ReplicaTrouble.Opening();

@@ -10,14 +10,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// What is so with a partition.
+/// A finding about a partition.
 public sealed interface PartitionFinding extends Finding {
     PartitionName partition();
 
     /// @param complete the replicas that are certain to have all its records; all are out of service
     /// @param absent the replicas that reported no log: their broker is down or silent, or the log is offline
-    /// @param logs of the replicas that are there, the most complete first
-    /// @param elected whom an unclean election would take
+    /// @param logs the log ends of the available replicas, the most complete first
+    /// @param elected the replica that an unclean election would choose
     record NoLeader(
             PartitionName partition,
             Optional<Since> since,
@@ -36,13 +36,13 @@ public sealed interface PartitionFinding extends Finding {
         }
     }
 
-    /// Records are not acknowledged to those who wait for all.
+    /// The partition is below `min.insync.replicas`, so it refuses appends with acks=all.
     record TooFewInSync(PartitionName partition, Optional<Since> since, int inSync, int needed)
             implements PartitionFinding {}
 
     /// A replica is not in sync, or is out of service and still counts as in sync since nobody else has all records.
     ///
-    /// @param leads whether it is the leader's: then nobody can write or read
+    /// @param leads whether the replica is the leader, in which case the partition is unavailable
     record OutOfSync(
             PartitionName partition, BrokerId replica, boolean leads, Optional<Since> since, ReplicaTrouble trouble)
             implements PartitionFinding {}
@@ -73,11 +73,11 @@ public sealed interface PartitionFinding extends Finding {
         record Unknown() implements ReplicaTrouble {}
     }
 
-    /// Readers of committed records do not get beyond an open transaction.
+    /// An open transaction blocks read_committed consumers.
     ///
-    /// @param since when the transaction is open
-    /// @param transactionalId empty if nobody could tell it, or the one who asks may not know it
-    /// @param appended when its producer did so last, by the producer's clock
+    /// @param since when the transaction began
+    /// @param transactionalId empty if it is unknown, or the caller may not see it
+    /// @param appended the time of the producer's last append, by the producer's clock
     record ReadersHeldBack(
             PartitionName partition,
             Optional<Since> since,
@@ -87,7 +87,7 @@ public sealed interface PartitionFinding extends Finding {
             Instant appended)
             implements PartitionFinding {}
 
-    /// @param broker that refused them
+    /// @param broker the broker that refused the appends
     record AppendsRefused(PartitionName partition, BrokerId broker, RefusedAppends.Refusals refusals)
             implements PartitionFinding {
         @Override
@@ -96,7 +96,7 @@ public sealed interface PartitionFinding extends Finding {
         }
     }
 
-    /// @param broker that leads
+    /// @param broker the partition's leader
     record AppendTimes(PartitionName partition, BrokerId broker, SlowestAppends.Slowest slowest)
             implements PartitionFinding {
         AppendTimes withoutClient() {

@@ -1,6 +1,6 @@
 package io.weirlog.server.explain;
 
-/// A partition as people name it.
+/// Identifies a partition by its topic's name rather than its id.
 public record PartitionName(String topic, int partition) {
     @Override
     public String toString() {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What is so with partitions, in words.
+/// The texts of findings about partitions.
 public final class PartitionWords {
     private PartitionWords() {}
 
@@ -116,7 +116,7 @@ public final class PartitionWords {
         };
     }
 
-    /// Of each replica that could lead, what would be lost.
+    /// Returns a line for each available replica, with the records that electing it would lose.
     public static List<String> logs(PartitionFinding.NoLeader one) {
         var lines = new ArrayList<String>();
         for (var log : one.logs()) {
@@ -209,7 +209,7 @@ public final class PartitionWords {
                         abortHere, "This discards the transaction's records here, even if it is committed elsewhere.");
     }
 
-    /// Each stage with what makes it long.
+    /// A stage of an append, with its duration and the likely cause if it is slow.
     private record Stage(String name, Duration time, String meaning) {}
 
     private static FindingText appendTimes(PartitionName partition, BrokerId broker, Slowest slowest) {

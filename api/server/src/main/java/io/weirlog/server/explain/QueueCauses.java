@@ -16,7 +16,7 @@ public final class QueueCauses {
 
     private QueueCauses() {}
 
-    /// @param blocking of the partitions that the queue reads
+    /// @param blocking the findings that block the queue's partitions
     public static Explanation explain(
             DescribeQueueResponse queue, List<? extends PartitionFinding> blocking, Instant now) {
         var findings = new ArrayList<Finding>(blocking);

@@ -16,7 +16,7 @@ public sealed interface QueueFinding extends Finding {
 
     record Unreadable(String queue, PartitionName partition, String message) implements QueueFinding {}
 
-    /// @param byMemory otherwise the queue has reached `openMax`
+    /// @param byMemory true if the queue is out of memory, false if it has reached `openMax`
     record Full(String queue, int openMax, boolean byMemory) implements QueueFinding {}
 
     /// Jobs are ready, and no worker holds one or waits for one.
@@ -27,7 +27,7 @@ public sealed interface QueueFinding extends Finding {
     record Behind(String queue, long ready, long leased, List<String> workers, Optional<Since> since)
             implements QueueFinding {}
 
-    /// @param waiting for their next attempt
+    /// @param waiting the number of jobs that wait for their next attempt
     /// @param retried attempts that workers reported as failed, since the queue was created
     /// @param expired attempts whose lease ran out, since the queue was created
     record Retrying(String queue, long waiting, long retried, long expired) implements QueueFinding {}

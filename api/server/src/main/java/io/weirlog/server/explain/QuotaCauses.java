@@ -67,8 +67,8 @@ public final class QuotaCauses {
                         .map(Since::exactly));
     }
 
-    /// Returns notices for a health check. They are no problems: one team's full quota must not stop a script that
-    /// waits for a healthy cluster.
+    /// Returns notices for a health check. They do not count as problems, because one team's full quota must not stop a
+    /// script that waits for a healthy cluster.
     public static List<String> notices(Snapshot snapshot) {
         var all = Stream.concat(
                         of(snapshot).stream().map(QuotaWords::notice),

@@ -26,7 +26,7 @@ final class RootCauses {
 
     private record Replica(PartitionName partition, BrokerId broker) {}
 
-    /// @param findings among which the causes are
+    /// @param findings the findings to search for causes
     RootCauses(MetadataImage image, List<? extends Finding> findings) {
         this.image = image;
         for (Finding finding : findings) {

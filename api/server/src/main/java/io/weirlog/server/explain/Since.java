@@ -2,9 +2,9 @@ package io.weirlog.server.explain;
 
 import java.time.Instant;
 
-/// Since when something has been so.
+/// The time at which a condition began.
 ///
-/// @param orEarlier it was so already when those who tell of it began to look
+/// @param orEarlier whether the condition already held when observation began, and so may be older
 public record Since(Instant at, boolean orEarlier) {
     static Since exactly(Instant at) {
         return new Since(at, false);

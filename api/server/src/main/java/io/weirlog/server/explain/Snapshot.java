@@ -17,15 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What causes are looked for in: the metadata, and what those have said who were asked.
+/// The input of a diagnosis: the metadata and the reports of the nodes that were asked.
 ///
-/// @param hasActiveController whether a controller that decides is known
+/// @param hasActiveController whether an active controller is known
 /// @param voters empty if the active controller did not answer
-/// @param answers of the brokers in service, with the partitions that are looked at
+/// @param answers the reports of the brokers in service, including the examined partitions
 /// @param flapping how many replicas of each broker leave the in-sync sets and come back all the time
-/// @param transactions that are open, by the ids of their producers, as far as they are known
+/// @param transactions the known open transactions, by producer id
 /// @param nodes the reports of all nodes, as far as they were asked
-/// @param fullQuotas on stored bytes, as this broker knows them
+/// @param fullQuotas the exhausted storage quotas, as this broker knows them
 /// @param unhealed the offline replicas that `balance.auto` cannot replace
 public record Snapshot(
         MetadataImage image,
@@ -38,9 +38,9 @@ public record Snapshot(
         Map<BrokerId, NodeReport> nodes,
         List<StorageQuotas.Full> fullQuotas,
         Map<ReplicaId, Obstacle> unhealed) {
-    /// What its coordinator says of a transaction.
+    /// A transaction as its coordinator describes it.
     ///
-    /// @param id the transactional id; empty if the one who asks may not know of it
+    /// @param id the transactional id; empty if the caller may not see it
     public record Transaction(Optional<String> id, Optional<Instant> begun) {}
 
     public Snapshot withTransactions(Map<Long, Transaction> open) {

@@ -5,28 +5,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What is so with a transactional id.
+/// A finding about a transactional id.
 public sealed interface TransactionFinding extends Finding {
     String id();
 
-    /// @param partitions that it has written to
-    /// @param aborted after which it is aborted; empty if that is not known
+    /// @param partitions the partitions that the transaction has written to
+    /// @param aborted the time left until the transaction is aborted; empty if unknown
     record Open(String id, Optional<Since> since, List<PartitionName> partitions, Optional<Duration> aborted)
             implements TransactionFinding {}
 
-    /// It is decided, and readers do not see that everywhere yet.
+    /// The outcome is decided, but the markers have not reached all partitions yet.
     ///
-    /// @param commits or else it is aborted
-    /// @param partitions that it has written to
+    /// @param commits true for a commit, false for an abort
+    /// @param partitions the partitions that the transaction has written to
     record Ending(String id, Optional<Since> since, boolean commits, List<PartitionName> partitions)
             implements TransactionFinding {}
 
-    /// Not by its producer.
+    /// The last transaction was aborted, but not by its producer.
     record Aborted(String id, Optional<Since> since, TransactionEnder by) implements TransactionFinding {}
 
-    /// Nobody can answer for it now.
+    /// The transactional id's coordinator is unavailable.
     ///
-    /// @param message of whoever was asked
+    /// @param message the error of the failed request
     record NoCoordinator(String id, String message) implements TransactionFinding {
         @Override
         public Optional<Since> since() {

@@ -6,7 +6,7 @@ import io.weirlog.v1.FindingKind;
 import java.util.List;
 import java.util.Map;
 
-/// What is so with transactions, in words.
+/// The texts of findings about transactions.
 final class TransactionWords {
     private TransactionWords() {}
 

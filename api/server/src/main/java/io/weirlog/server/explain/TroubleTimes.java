@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Since when brokers are out of service, partitions have no leader, and replicas are not in sync. The metadata say
-/// only that it is so. Remembers what is in trouble now, and nothing else.
+/// Tracks when brokers were fenced, partitions lost their leader, and replicas fell out of sync, because the metadata
+/// have no such times. It keeps only ongoing problems and recent broker registrations.
 public final class TroubleTimes implements MetadataListener {
     static final Duration RESTARTS_KEPT = Duration.ofMinutes(30);
     private static final int RESTARTS_KEPT_MAX = 20;
@@ -30,7 +30,7 @@ public final class TroubleTimes implements MetadataListener {
     private final Map<BrokerId, Since> fenced = new HashMap<>();
     private final Map<TopicPartition, PartitionTimes> partitions = new HashMap<>();
     private final Map<BrokerId, ArrayDeque<Instant>> registrations = new HashMap<>();
-    /// The life that each broker was in when it was heard of last.
+    /// The last seen epoch of each broker.
     private final Map<BrokerId, BrokerEpoch> lives = new HashMap<>();
 
     /// @param outOfSync by replica
@@ -41,7 +41,7 @@ public final class TroubleTimes implements MetadataListener {
             outOfSync = Map.copyOf(outOfSync);
         }
 
-        /// After a change of the partition: what was so before has been so for longer.
+        /// Returns the times after a change of the partition. A continuing problem keeps its start time.
         PartitionTimes in(PartitionImage partition, Since now) {
             var out = new HashMap<BrokerId, Since>();
             partition.replicas().stream()
@@ -58,7 +58,7 @@ public final class TroubleTimes implements MetadataListener {
 
     /// The times as they are known at one moment.
     ///
-    /// @param registrations when each broker has begun its latest lives, within [#RESTARTS_KEPT]
+    /// @param registrations when each broker registered with a new epoch, within [#RESTARTS_KEPT]
     public record Known(
             Map<BrokerId, Since> fenced,
             Map<TopicPartition, PartitionTimes> partitions,
@@ -115,7 +115,7 @@ public final class TroubleTimes implements MetadataListener {
         }
     }
 
-    /// A broker that corrects its addresses registers too, and goes on with its life.
+    /// Records a broker's start. A registration with an unchanged epoch only updates addresses, and is ignored.
     private void registered(BrokerImage broker, Instant now) {
         if (broker.epoch().equals(lives.put(broker.id(), broker.epoch()))) {
             return;
@@ -128,7 +128,7 @@ public final class TroubleTimes implements MetadataListener {
         times.addLast(now);
     }
 
-    /// What was not known before may have been so for long.
+    /// A problem first seen in a snapshot may have begun much earlier.
     @Override
     public synchronized void onSnapshot(MetadataImage image) {
         var now = new Since(clock.instant(), true);

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Finds what brokers are about to run out of, and what else alerts look at. The bounds are those of the alerts
-/// (`deploy/alerts/weirlog.rules.yml`).
+/// Finds the resources that brokers are about to run out of, and other alert conditions. The thresholds are those of
+/// `deploy/alerts/weirlog.rules.yml`.
 final class VitalCauses {
     private static final double ROOM_MIN = 0.1;
     private static final double HOURS_MIN = 24;
@@ -57,7 +57,7 @@ final class VitalCauses {
         return max > 0 && value > share * max;
     }
 
-    /// The first registration is no restart.
+    /// Finds brokers with at least `RESTARTS_MIN` recent registrations. The first of these need not be a restart.
     static List<ClusterFinding> restarts(TroubleTimes.Known times) {
         var findings = new ArrayList<ClusterFinding>();
         new TreeMap<>(times.registrations()).forEach((broker, lives) -> {

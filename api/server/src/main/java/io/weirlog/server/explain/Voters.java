@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Who keeps the metadata, as the active controller sees it.
+/// The voters of the metadata quorum, as the active controller sees them.
 ///
 /// @param all the ids of the controllers that vote
 /// @param silent those of them that do not answer, or are far behind
@@ -28,14 +28,14 @@ public record Voters(List<Integer> all, List<Integer> silent) {
                 .toList();
         return Optional.of(new Voters(
                 voters.stream().map(Controller::getNodeId).toList(),
-                // A controller of an older version does not say.
+                // A controller of an older version does not report this field.
                 voters.stream()
                         .filter(controller -> controller.hasInSync() && !controller.getInSync())
                         .map(Controller::getNodeId)
                         .toList()));
     }
 
-    /// What stands against a stop of `node`: the silent ones, if the others would be no majority without it.
+    /// Returns the silent voters if stopping `node` as well would leave no majority, otherwise an empty list.
     public List<Integer> againstStopOf(int node) {
         if (!all.contains(node) || silent.contains(node) || silent.isEmpty()) {
             return List.of();

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Says what was found, and what to do about it.
+/// Turns findings into text with a cause and a remedy.
 public final class Words {
     private static final int NAMED_MAX = 5;
 
@@ -28,13 +28,13 @@ public final class Words {
         };
     }
 
-    /// The first of them, and how many there are beside.
+    /// Lists the first `NAMED_MAX` items, followed by a count of the rest.
     static String names(Collection<?> things) {
         var named = things.stream().limit(NAMED_MAX).map(Object::toString).collect(Collectors.joining(", "));
         return things.size() > NAMED_MAX ? named + " and " + (things.size() - NAMED_MAX) + " more" : named;
     }
 
-    /// Those that the one who asks may know of; there may be others.
+    /// Names the partitions that the caller may see. There may be others, so an empty list gets a generic phrase.
     static String partitions(Collection<PartitionName> partitions) {
         return partitions.isEmpty() ? "its partitions" : names(partitions);
     }
@@ -48,7 +48,7 @@ public final class Words {
         return count + " " + one + (count == 1 ? "" : "s");
     }
 
-    /// Two units at most: what is exact to the second after hours is hard to read.
+    /// Formats a duration with at most two units, for readability.
     static String time(Duration time) {
         if (time.toDays() > 1) {
             return time.toDays() + " days";

@@ -17,9 +17,9 @@ import java.util.Optional;
 ///   ^                                                                                              |
 ///   +------------------------------------ it asks again -------------------------------------------+
 /// ```
-/// Whoever comes gets a place: where all are taken, the address that holds most of them loses the one with which
-/// the node has waited longest. So a probe is heard however many say nothing. Requests that are being served are
-/// never cut off, and each other state has its time. A TLS handshake and a login count as asking.
+/// When all slots are taken, a new connection evicts the longest-waiting one of the address that holds the most.
+/// So idle connections cannot lock out a health probe. A connection whose request is being served is never closed,
+/// and every other state has a timeout. A TLS handshake and a login count as asking.
 ///
 /// A connection on which a user has logged in moves to a second set of slots, which users share in the same way. So
 /// unauthenticated clients never evict it.

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /// replicate   -> as safe as its acks ask for: synced here, held by the replicas
 /// respond     -> the answer is in the network's hands
 /// ```
-/// What is refused has no stages. By the partition's owner.
+/// A refused append has no stages. The partition's owner calls the callbacks.
 final class AppendTimes implements AppendProgress {
     private final RequestMonitor monitor;
     private final String topic;
