@@ -8,7 +8,7 @@ package io.weirlog.coordinator;
 /// memory that the other partitions leave.
 public final class CoordinatorMemory {
     private final long ownBytes;
-    /// The halves of the open leases, less the bytes that they hold beyond their own. Guarded by this object.
+    /// The pooled halves of all open leases, minus the bytes that they have borrowed. Guarded by this object.
     private long poolBytes;
 
     public CoordinatorMemory(long bytes, int partitions) {

@@ -2,7 +2,8 @@ package io.weirlog.coordinator;
 
 import java.util.List;
 
-/// What an event led to. The machine is already in the state after the records, so the runtime sees to three things:
+/// The records and replies that an event produced. The machine has already applied the records, so the runtime must
+/// guarantee three things:
 ///
 /// - The records are appended in the order of the decisions. Those of one part are in one batch: they are there all or
 ///   none. Parts may be in different batches, of which the later may be lost.
@@ -10,17 +11,17 @@ import java.util.List;
 ///   that it was loaded in, and by a leader that is sure to be one ([#needsConfirmation]).
 /// - If an append fails, or its outcome is unknown, the machine is given up, and another one is loaded from the log.
 ///
-/// @param <R> what requests are answered with
-/// @param parts none of them is empty
+/// @param <R> the type of the replies
+/// @param parts the records, in non-empty groups that are each appended atomically
 /// @param replies to the event's request, or to earlier ones that were left waiting
 public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies) {
     /// What has to be certain before a reply is given.
     public enum Basis {
-        /// The reply shows the newest state: its records are committed, and no later leader had begun.
+        /// The reply reflects the latest state. Its records must be committed, and the leadership confirmed.
         STATE,
-        /// The reply shows what was decided for good: its records are committed. A later leader says the same.
+        /// The reply reports a final decision that any later leader would repeat. Its records must be committed.
         DECIDED,
-        /// The reply shows nothing of the records: no later leader had begun.
+        /// The reply does not depend on records. Only the leadership must be confirmed.
         LEADERSHIP
     }
 
@@ -29,7 +30,8 @@ public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies)
             this(number, reply, Basis.STATE);
         }
 
-        /// @param restsOnRecords false: it shows nothing of the machine's records, and need not wait for them
+        /// @param restsOnRecords false if the reply does not depend on the machine's records and need not wait for
+        ///     their commit
         public Reply(RequestNumber number, R reply, boolean restsOnRecords) {
             this(number, reply, restsOnRecords ? Basis.STATE : Basis.LEADERSHIP);
         }
@@ -44,9 +46,9 @@ public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies)
         replies = List.copyOf(replies);
     }
 
-    /// Whether the reply is to be given only once it is sure that nobody had begun a later leader epoch when it
-    /// was made: a coordinator that was deposed without knowing it would tell an old state. Where the decision has
-    /// records of its own, their commit says the same.
+    /// Returns whether the reply must wait for proof that no later leader epoch had begun when it was made. Otherwise a
+    /// deposed coordinator could report stale state. For a `STATE` reply, the commit of the decision's own records is
+    /// such a proof.
     public boolean needsConfirmation(Reply<R> reply) {
         return switch (reply.basis()) {
             case STATE -> parts.isEmpty();

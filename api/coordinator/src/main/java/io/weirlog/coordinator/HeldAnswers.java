@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Answers of one loaded machine that wait for what they rest on to be committed.
+/// Holds the answers of one loaded machine until the records that they depend on are committed.
 ///
 /// Only a watermark of the machine's own leader epoch counts: after a change of leaders other records may lie at the
 /// same offsets, and a watermark beyond them says nothing about ours (G2, KAFKA-20634).
@@ -35,7 +35,7 @@ public class HeldAnswers<A> {
         end = newEnd;
     }
 
-    /// Answers that rest on all that was appended so far. Returns those that can be given at once.
+    /// Holds answers until all records appended so far are committed. Returns the answers that can be sent now.
     public List<A> hold(List<A> answers) {
         if (answers.isEmpty()) {
             return List.of();
@@ -44,8 +44,7 @@ public class HeldAnswers<A> {
         return released();
     }
 
-    /// The partition's watermark, and the epoch of the leader that it is from. Returns the answers that can be given
-    /// now.
+    /// Records the high watermark reported in `leaderEpoch`, and returns the answers that can be sent now.
     public List<A> committed(LeaderEpoch leaderEpoch, Offset watermark) {
         if (counts(leaderEpoch, epoch) && watermark.isAfter(highWatermark)) {
             highWatermark = watermark;
@@ -53,7 +52,7 @@ public class HeldAnswers<A> {
         return released();
     }
 
-    /// Everything still held: nobody will know what became of it here.
+    /// Removes and returns all held answers. This coordinator will never learn whether their records were committed.
     public List<A> giveUp() {
         var all = held.stream().flatMap(one -> one.answers().stream()).toList();
         held.clear();

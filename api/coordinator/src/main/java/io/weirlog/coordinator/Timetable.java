@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// When things are due that have one time each: for machines. Not thread-safe.
+/// Keeps one deadline per key for a state machine. Not thread-safe.
 public final class Timetable<K extends Comparable<K>> {
     private final NavigableMap<K, Due<K>> byKey = new TreeMap<>();
     private final NavigableSet<Due<K>> queue =
@@ -43,7 +43,7 @@ public final class Timetable<K extends Comparable<K>> {
                 : OptionalLong.of(queue.first().atMillis());
     }
 
-    /// What is due by now, the longest first.
+    /// Returns the keys that are due, earliest deadline first.
     public List<K> due(long nowMillis) {
         var due = new ArrayList<K>();
         for (var one : queue) {

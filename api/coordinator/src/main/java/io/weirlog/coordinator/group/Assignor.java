@@ -9,29 +9,29 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Divides partitions among members: a function of its input, so that every coordinator comes to the same.
+/// Assigns partitions to members. It is deterministic, so every coordinator computes the same assignment.
 ///
 /// Whatever the kind, each partition of a topic that someone subscribes to goes to exactly one of its subscribers.
 public final class Assignor {
     private Assignor() {}
 
     /// @param members in any order
-    /// @param partitions how many each topic has: of all topics that members subscribe to
+    /// @param partitions the partition count of every subscribed topic
     public record Input(List<Member> members, NavigableMap<TopicId, Integer> partitions) {
         public Input {
             members = members.stream().sorted(Member.ORDER).toList();
         }
     }
 
-    /// @param name by which members are ordered: a static member's instance id, so that its next life has its place
+    /// @param name the sort key; a static member uses its instance id, so that it keeps its position after a restart
     /// @param topics that it subscribes to
-    /// @param former what it was to own so far
+    /// @param former the member's previous target assignment
     public record Member(MemberId id, String name, NavigableSet<TopicId> topics, NavigableSet<TopicPartition> former) {
         private static final Comparator<Member> ORDER =
                 Comparator.comparing(Member::name).thenComparing(Member::id);
     }
 
-    /// What each member gets; a member that gets nothing is there with nothing.
+    /// Returns the partitions of each member. A member without partitions maps to an empty set.
     public static NavigableMap<MemberId, NavigableSet<TopicPartition>> assign(AssignorKind kind, Input input) {
         return switch (kind) {
             case STICKY -> new BalancedAssignment(input, true).assign();
@@ -49,7 +49,7 @@ public final class Assignor {
                     .toList();
             int partition = 0;
             for (int i = 0; i < subscribers.size(); i++) {
-                // The first ones get one more each, until it comes out even.
+                // The first members get one extra partition each, until the remainder is used up.
                 int share = count / subscribers.size() + (i < count % subscribers.size() ? 1 : 0);
                 var own = assigned.computeIfAbsent(subscribers.get(i).id(), _ -> new TreeSet<>());
                 for (int end = partition + share; partition < end; partition++) {

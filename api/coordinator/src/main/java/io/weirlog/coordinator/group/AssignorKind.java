@@ -2,10 +2,10 @@ package io.weirlog.coordinator.group;
 
 /// How a group divides its partitions among its members.
 public enum AssignorKind {
-    /// Evenly, moving as little as possible.
+    /// Balances the partitions and moves as few as possible.
     STICKY,
-    /// Evenly over all topics together, whatever was before.
+    /// Balances the partitions of all topics together, ignoring the previous assignment.
     UNIFORM,
-    /// Each topic by itself, in ranges.
+    /// Splits each topic separately into contiguous ranges.
     RANGE
 }

@@ -17,24 +17,24 @@ import java.util.TreeSet;
 
 /// Spreads partitions so evenly that no partition could go to a subscriber that has two fewer than its owner.
 ///
-/// First everyone keeps what it had (if that counts), then what nobody has goes to whoever has least, topics with few
-/// subscribers first; then partitions move one by one from the fullest member that can give to the emptiest that can
-/// take. Each move makes the sum of the squares smaller, so there is an end. Where all subscribe to the same topics,
-/// this moves as few partitions as an even spread allows.
+/// In sticky mode, members first keep their previous partitions. Unassigned partitions then go to the least loaded
+/// subscriber, starting with the topics that have the fewest subscribers. Finally, partitions move one by one from the
+/// most loaded to the least loaded eligible member. Each move reduces the sum of the squared loads, so the loop
+/// terminates. If all subscriptions are equal, this moves as few partitions as an even spread allows.
 final class BalancedAssignment {
     private static final Comparator<Share> LIGHTEST_FIRST =
             Comparator.comparingInt(Share::load).thenComparingInt(share -> share.place);
 
     private final List<Share> shares = new ArrayList<>();
     private final NavigableSet<Share> byLoad = new TreeSet<>(LIGHTEST_FIRST);
-    /// Those who subscribe to the same topics stand together: mostly that is everybody.
+    /// The subscribers of each topic, grouped by identical subscription. Usually there is only one group.
     private final Map<TopicId, List<NavigableSet<Share>>> subscribers = new HashMap<>();
     private final NavigableMap<TopicId, Integer> partitions;
 
     private static final class Share {
         private final Assignor.Member member;
         private final int place;
-        /// With itself, by load.
+        /// The shares with the same subscription, including this one, sorted by load.
         private final NavigableSet<Share> likeMinded;
         private final NavigableMap<TopicId, NavigableSet<TopicPartition>> byTopic = new TreeMap<>();
         private int load;
@@ -91,7 +91,7 @@ final class BalancedAssignment {
         return likeMinded;
     }
 
-    /// A share whose load changes has to leave before and enter again.
+    /// Adds the share to the sets sorted by load. Call `leave` before changing its load, and this method afterwards.
     private void enter(Share share) {
         byLoad.add(share);
         share.likeMinded.add(share);
@@ -152,7 +152,7 @@ final class BalancedAssignment {
         }
     }
 
-    /// From the fullest member that can give, to the emptiest that can take.
+    /// Returns a move from the most loaded member that can give up a partition to the least loaded that can take it.
     private Optional<Move> nextMove() {
         Map<TopicId, Share> takers = new HashMap<>();
         for (var from : byLoad.descendingSet()) {
@@ -181,7 +181,7 @@ final class BalancedAssignment {
         return best;
     }
 
-    /// Of those who subscribe to the topic: somebody does.
+    /// Returns the least loaded subscriber of the topic, which must have one.
     private Share lightest(TopicId topic) {
         return subscribers.getOrDefault(topic, List.of(byLoad)).stream()
                 .map(NavigableSet::first)

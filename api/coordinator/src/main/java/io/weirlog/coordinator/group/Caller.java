@@ -2,7 +2,7 @@ package io.weirlog.coordinator.group;
 
 import io.weirlog.coordinator.MemoryShares;
 
-/// Who sends a request, and by which rules it is judged.
+/// The sender of a request, and the validation rules that apply to it.
 ///
 /// @param user is charged for the memory that the request takes
 /// @param isKafka whether Kafka's rules for group ids apply, which accept more than those of gRPC

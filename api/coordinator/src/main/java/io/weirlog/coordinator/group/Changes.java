@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// What one step does: each record is applied as it is put out, by the same code as in a replay.
+/// Collects the records and answers of one step. Each record is applied immediately, by the same code as in a replay.
 final class Changes {
     private final GroupStore store;
     private final Moment now;
@@ -54,8 +54,7 @@ final class Changes {
         }
     }
 
-    /// What comes next is whole without what came before, and the other way round: they may go into different
-    /// batches.
+    /// Ends an atomic group of records. Earlier and later records are independent and may go into different batches.
     void endPart() {
         if (!part.isEmpty()) {
             parts.add(part);

@@ -126,7 +126,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
     /// Passes a request on without its denied items, such as topics, and adds an entry for each to the response.
     ///
     /// @param check returns the error for an item; `NONE` if it is allowed
-    /// @param entries of a response; the handler must leave this collection modifiable
+    /// @param entries returns the entries of a response; the handler must leave this collection modifiable
     /// @param denied makes the entry for an item and its error code
     protected final <T, E> CompletableFuture<Reply> filterItems(
             Q request,
@@ -192,7 +192,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
                 .orElse(Errors.NONE);
     }
 
-    /// Versions of the response that have no such field leave it out.
+    /// Sets the throttle time. Response versions without that field omit it.
     public final void setThrottleTime(ApiMessage response, short version, Duration delay) {
         wrapper.apply(asResponse(response), version).maybeSetThrottleTimeMs((int) Math.max(1, delay.toMillis()));
     }

@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// those with a Kafka port, each with its address for the clients of this listener.
 public final class ClusterView {
     private static final int NO_BROKER = -1;
-    /// From this version on clients know the error for a leader that has no port for them.
+    /// The first version whose clients understand `LISTENER_NOT_FOUND`.
     private static final int LISTENER_NOT_FOUND_SINCE = 6;
 
     private final TopicLookup topics;
@@ -56,7 +56,7 @@ public final class ClusterView {
                                         image.broker(id).flatMap(BrokerImage::rack)))));
     }
 
-    /// The error for a name without a topic. Clients give up at once if no topic can have that name.
+    /// Returns the error for a topic that does not exist. Clients give up at once if the name is invalid.
     public static Errors unknown(String name) {
         return TopicNames.problem(name).isPresent()
                 ? Errors.INVALID_TOPIC_EXCEPTION

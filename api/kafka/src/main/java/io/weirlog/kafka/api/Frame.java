@@ -13,8 +13,8 @@ public final class Frame extends AbstractReferenceCounted {
     private final Runnable leave;
     private final AtomicBoolean needed = new AtomicBoolean(true);
 
-    /// @param bytes taken over
-    /// @param leave gives back what was taken of the memory for requests
+    /// @param bytes the frame takes ownership of this buffer
+    /// @param leave returns the frame's reservation to the request memory
     public Frame(ByteBuf bytes, Runnable leave) {
         this.bytes = bytes;
         this.leave = leave;

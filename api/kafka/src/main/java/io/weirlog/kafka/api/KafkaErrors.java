@@ -17,17 +17,17 @@ public final class KafkaErrors {
 
     private KafkaErrors() {}
 
-    /// Of a call to a service of the contract that has failed.
+    /// Maps the failure of a call to one of the broker's gRPC services.
     public static ApiException of(Throwable failure) {
         return of(Problems.fromThrowable(failure));
     }
 
     public static ApiException of(Problem problem) {
         var isUnexplained = problem.getReason() == ErrorReason.ERROR_REASON_UNSPECIFIED;
-        // Those of the call itself: its time was over, or the node stops.
+        // These codes come from the call itself: its deadline passed, or the node is stopping.
         var isUnanswered = problem.getCode() == Status.Code.DEADLINE_EXCEEDED.value()
                 || problem.getCode() == Status.Code.UNAVAILABLE.value();
-        // A limit of the cluster's, such as that of its partitions: clients would try again for ever.
+        // A cluster limit, such as the partition limit, must not map to a retriable error: clients would retry forever.
         var isLimit = problem.getReason() == ErrorReason.ERROR_REASON_OVERLOADED && !problem.hasRetryDelay();
         if (isLimit) {
             return Errors.POLICY_VIOLATION.exception(problem.getMessage());
@@ -69,7 +69,7 @@ public final class KafkaErrors {
                 Errors.RESOURCE_NOT_FOUND;
             case ERROR_REASON_USER_EXISTS, ERROR_REASON_ROLE_EXISTS, ERROR_REASON_QUEUE_EXISTS ->
                 Errors.DUPLICATE_RESOURCE;
-            // Rights are checked before a service is called: they have changed meanwhile.
+            // Permissions are checked before a service is called, so they must have changed since that check.
             case ERROR_REASON_NOT_ALLOWED, ERROR_REASON_NOT_LOGGED_IN, ERROR_REASON_LOGIN_EXPIRED ->
                 Errors.CLUSTER_AUTHORIZATION_FAILED;
             case ERROR_REASON_LOGIN_REFUSED -> Errors.SASL_AUTHENTICATION_FAILED;
@@ -77,7 +77,7 @@ public final class KafkaErrors {
             case ERROR_REASON_INVALID_CONFIG -> Errors.INVALID_CONFIG;
             case ERROR_REASON_INVALID_REPLICATION_FACTOR -> Errors.INVALID_REPLICATION_FACTOR;
             case ERROR_REASON_INVALID_PARTITION_COUNT -> Errors.INVALID_PARTITIONS;
-            // There is no word for a broker that has too much to do: this one makes clients try again.
+            // Kafka has no error code for an overloaded broker. This one makes clients retry.
             case ERROR_REASON_TIMED_OUT, ERROR_REASON_OVERLOADED, ERROR_REASON_METADATA_UNAVAILABLE ->
                 Errors.REQUEST_TIMED_OUT;
             case ERROR_REASON_DISK_FULL, ERROR_REASON_STORAGE_FAILED, ERROR_REASON_LOG_CORRUPT ->
@@ -129,7 +129,7 @@ public final class KafkaErrors {
         };
     }
 
-    /// None of what these are for was appended.
+    /// Maps the refusal of a batch that was definitely not appended.
     public static Errors of(AppendRefusal refusal) {
         return switch (refusal) {
             case AppendRefusal.NotLeader _, AppendRefusal.ShuttingDown _ -> Errors.NOT_LEADER_OR_FOLLOWER;
@@ -156,8 +156,8 @@ public final class KafkaErrors {
         };
     }
 
-    /// It may have been appended. Clients try again, as when they hear nothing: only idempotent producers stay free
-    /// of doubles.
+    /// Maps an append whose outcome is unknown. Clients retry, as after a lost response, so only idempotent producers
+    /// avoid duplicates.
     public static Errors of(AppendResult.UnknownCause cause) {
         return switch (cause) {
             case TIMED_OUT -> Errors.REQUEST_TIMED_OUT;
@@ -166,7 +166,7 @@ public final class KafkaErrors {
         };
     }
 
-    /// @param version of the Fetch request: older clients do not know the error for a leader that is not ready, and end
+    /// @param version the Fetch version; older clients treat `OFFSET_NOT_AVAILABLE` as fatal
     public static Errors ofFetch(ReadRefusal refusal, short version) {
         var error = of(refusal);
         return error == Errors.OFFSET_NOT_AVAILABLE && version < FETCH_NOT_AVAILABLE_SINCE
@@ -174,7 +174,7 @@ public final class KafkaErrors {
                 : error;
     }
 
-    /// Only what consumers know for a fetch: any other error ends them.
+    /// Returns only errors that consumers expect from a fetch, because they treat any other as fatal.
     public static Errors of(ReadRefusal refusal) {
         return switch (refusal) {
             case ReadRefusal.NotLeader() -> Errors.NOT_LEADER_OR_FOLLOWER;

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /// The result of a handler: a response, or what happens in its place.
 public sealed interface Reply {
-    /// @param slices those in the body ([SliceRecords]): they are closed even if the body is never sent
+    /// @param slices the log slices in the body ([SliceRecords]), which are closed even if the body is never sent
     record Body(ApiMessage message, List<LogSlice> slices) implements Reply {
         public Body(ApiMessage message) {
             this(message, List.of());

@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
 /// if the login fails.
 final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
-    /// A fetch of about a hundred partitions. More would keep the thread from its other connections.
+    /// The largest `SERIAL_INLINE` request that starts on the network thread: a fetch of about a hundred partitions. A
+    /// larger one would delay the thread's other connections.
     private static final int IN_PLACE_BYTES_MAX = 4 << 10;
 
     private final HandlerRegistry apis;
@@ -54,9 +55,9 @@ final class Exchange {
     private final long arrivedNanos = System.nanoTime();
     private volatile Duration delay = Duration.ZERO;
 
-    /// How the connection takes answers.
+    /// The parts of the connection that are needed to serve a request and encode its response.
     ///
-    /// @param thread the connection's own
+    /// @param thread the connection's event loop
     /// @param throttle knows how long the client has to wait
     /// @param closed completes when the connection has ended
     record Encoding(
@@ -68,7 +69,7 @@ final class Exchange {
 
     /// The connection's next step for a request.
     sealed interface Result {
-        /// @param error that is counted for it; `NONE` if it has none
+        /// @param error the error that the metrics count; `NONE` on success
         record Response(ResponseWriter.Encoded encoded, Errors error) implements Result {}
 
         record None() implements Result {}
@@ -108,7 +109,8 @@ final class Exchange {
 
     /// Reads the header of a request.
     ///
-    /// @throws InvalidRequestException if it is none, or one that is not served, or not before a login
+    /// @throws InvalidRequestException if the header is malformed, the API or version is not served, or the request
+    ///     needs a login first
     static Exchange open(Frame frame, HandlerRegistry apis, LoginSession session, Encoding encoding) {
         if (session.awaitsBareMessage()) {
             return bare(frame, apis, session, encoding);
@@ -184,12 +186,12 @@ final class Exchange {
         return context;
     }
 
-    /// Once it is answered: how long the client has to wait before its next request, since it is beyond a quota.
+    /// Returns the throttle time that must pass before the client's next request. Valid once this request is answered.
     Duration delay() {
         return delay;
     }
 
-    /// Reads the body and has it answered. The future does not fail.
+    /// Parses the body and passes it to the handler. The future never completes exceptionally.
     CompletableFuture<Result> answer() {
         AbstractRequest request;
         try {
@@ -244,8 +246,8 @@ final class Exchange {
         };
     }
 
-    /// Answers a valid login that a quota has no place for. Clients report this error and connect again, while they
-    /// take a failed authentication for final.
+    /// Answers a valid login that exceeds the connection quota. Clients report this error and reconnect, whereas they
+    /// treat a failed authentication as fatal.
     Result refusedLogin(String why) {
         var error = Errors.POLICY_VIOLATION;
         var answer =
@@ -288,7 +290,7 @@ final class Exchange {
             return new Result.Disconnect("its " + api.key().name + " request failed: " + cause);
         }
         if (api.key() == ApiKeys.PRODUCE && error instanceof UnknownServerException) {
-            // Some batches may be in the log. Producers take this error for final, and ask again if they hear nothing.
+            // Some batches may be in the log. Producers treat this error as fatal, but retry after a disconnect.
             return new Result.Disconnect("its Produce request failed: " + error.getMessage());
         }
         try {

@@ -23,24 +23,23 @@ import org.jspecify.annotations.Nullable;
 /// request   length of the rest (4 bytes) | API (2) | version (2) | correlation id (4) | …
 /// ```
 ///
-/// The memory of a request is taken before its body is read, all of it or nothing: requests that hold a part of what
-/// they need could wait for each other.
+/// All memory for a request is reserved at once, before its body is read. Partial reservations could deadlock.
 final class FrameReader {
     private static final int LENGTH_BYTES = 4;
     private static final int FRAME_BYTES_MIN = 8;
-    /// Up to the length of the client id.
+    /// The size of the header up to and including the length of the client id.
     private static final int HEADER_BYTES = 10;
-    /// More than any id that the broker keeps whole.
+    /// Exceeds the longest client id that the broker keeps untruncated.
     private static final int CLIENT_ID_BYTES_MAX = 1_000;
-    /// The longest tokens are much smaller.
+    /// The largest frame accepted before a login. The longest tokens are much smaller.
     private static final int LOGIN_BYTES_MAX = 64 * 1024;
-    /// Most requests are smaller, and need no shared counter.
+    /// Requests up to this size reserve no memory, so most requests avoid the shared counter.
     private static final int FREE_BYTES = 4 * 1024;
-    /// Of a client that waits for a quota.
+    /// Reading from a throttled client stops once this many bytes are buffered.
     private static final int UNUSED_BYTES_MAX = 64 * 1024;
 
     private static final int ARRIVAL_SECONDS = 30;
-    /// Of a link that is fast enough for a large request.
+    /// The slowest accepted transfer rate. It extends the arrival deadline of large requests.
     private static final int BYTES_PER_SECOND_MIN = 32 * 1024;
 
     private static final Next INCOMPLETE = new Next.Incomplete();
@@ -49,7 +48,7 @@ final class FrameReader {
     private final RequestSizes sizes;
     private final MemoryBudget sharedMemory;
     private MemoryBudget loginMemory;
-    /// Where the request that is arriving counts.
+    /// The budget that is charged for the incoming request.
     private MemoryBudget room;
 
     private final ByteBufAllocator buffers;
@@ -59,10 +58,10 @@ final class FrameReader {
     private boolean measured;
     private boolean announces;
     private boolean admitted;
-    /// Of the request that is arriving, once it is measured.
+    /// The length of the incoming request. Valid while `measured` is true.
     private int frameBytes;
     private @Nullable ByteBuf gathering;
-    /// Whether a request has begun whose rest, or whose memory, is not there yet.
+    /// Whether a partly received request is waiting for more bytes, memory or admission.
     private boolean waits;
 
     private long waitsSinceNanos;
@@ -80,7 +79,7 @@ final class FrameReader {
     sealed interface Next {
         record Whole(Frame frame) implements Next {}
 
-        /// More has to come first.
+        /// More bytes must arrive first.
         record Incomplete() implements Next {}
 
         /// The next request is read only after [#admit].
@@ -89,12 +88,12 @@ final class FrameReader {
         /// There is no memory for the next request now.
         record NoRoom() implements Next {}
 
-        /// No client of Kafka's sends that.
+        /// The bytes cannot be a valid Kafka request.
         record Invalid(String what) implements Next {}
     }
 
-    /// @param memory what requests may hold
-    /// @param client for whom it is taken
+    /// @param memory the memory budget for requests
+    /// @param client the client that is charged for the memory
     FrameReader(RequestSizes sizes, RequestMemory memory, Optional<ClientIdentity> client, ByteBufAllocator buffers) {
         this.sizes = sizes;
         this.sharedMemory = memory.of(client);
@@ -125,7 +124,7 @@ final class FrameReader {
         arrived.add(bytes);
     }
 
-    /// To be called before [#next] where the next frame may be another than the one before.
+    /// Sets the kind of the next frame. Call it before [#next] whenever the kind may have changed.
     void expect(Expected next) {
         expected = next;
     }
@@ -257,7 +256,8 @@ final class FrameReader {
         }
     }
 
-    /// A slice holds all that was read at once: a small request would keep far more than it needs.
+    /// Returns whether to slice the request instead of copying it. A slice retains the whole read buffer, which wastes
+    /// memory if the request is small.
     private boolean isWorthKeeping(ByteBuf read) {
         return frameBytes >= read.capacity() / 2;
     }
@@ -282,28 +282,28 @@ final class FrameReader {
         return new Next.Whole(new Frame(bytes, () -> giveRoomBack(taken, count)));
     }
 
-    /// Whether a part of a request is here, and memory for all of it.
+    /// Returns whether a request is partly received and all its memory is reserved.
     boolean isGathering() {
         return gathering != null;
     }
 
-    /// Whether more may be read though no request is begun.
+    /// Returns whether so few bytes are buffered that a paused connection may read more.
     boolean hasLittle() {
         return arrivedBytes < UNUSED_BYTES_MAX;
     }
 
-    /// Nothing was read for a while, which is not the client's fault.
+    /// Restarts the arrival deadline after the broker itself paused reading.
     void readsAgain(long nowNanos) {
         waitsSinceNanos = nowNanos;
     }
 
-    /// Whether a request has begun and takes too long to come.
+    /// Returns whether a partly received request has missed its arrival deadline.
     boolean isLate(long nowNanos) {
         var seconds = ARRIVAL_SECONDS + (measured ? frameBytes / BYTES_PER_SECOND_MIN : 0);
         return waits && nowNanos - waitsSinceNanos > TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    /// Drops what is not whole.
+    /// Releases all buffered bytes and the memory of a partly received request.
     void close() {
         arrived.forEach(ByteBuf::release);
         arrived.clear();

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 /// The requests of one connection that are in flight. It decides whether another may start, and releases the responses
 /// in order. Used by the connection's thread.
 final class InFlightRequests {
-    /// Of those that may be served at the same time.
+    /// The maximum number of pipelined requests in flight.
     private static final int IN_FLIGHT_MAX = 32;
 
-    /// Not answered yet, or behind one that is not; in the order of the requests.
+    /// Requests that are unanswered or queued behind an unanswered one, in request order.
     private final Deque<Entry> waiting = new ArrayDeque<>();
-    /// Answers that the network has not taken yet.
+    /// The number of responses whose write has not completed.
     private int unsent;
-    /// Of all that is waiting or unsent.
+    /// The mode shared by all requests that are waiting or unsent.
     private Pipelining pipelining = Pipelining.SERIAL;
 
-    /// One request, and what became of it.
+    /// One request and, once it is answered, its result.
     static final class Entry {
         private final Exchange exchange;
         private @Nullable Result result;
@@ -51,7 +51,7 @@ final class InFlightRequests {
                         && waiting.size() + unsent < IN_FLIGHT_MAX);
     }
 
-    /// To be called if it may.
+    /// Registers a request as in flight. Call it only if `mayBegin` returned true.
     Entry begin(Exchange exchange) {
         var entry = new Entry(exchange);
         waiting.add(entry);
@@ -59,7 +59,7 @@ final class InFlightRequests {
         return entry;
     }
 
-    /// Whether a message of a login is being answered. It is alone then.
+    /// Returns whether a SASL request is in flight. No other request runs alongside one.
     boolean isLoggingIn() {
         var first = waiting.peek();
         var api = first == null ? null : first.exchange.key();
@@ -70,7 +70,7 @@ final class InFlightRequests {
         entry.result = result;
     }
 
-    /// The next result that no earlier request holds back.
+    /// Removes and returns the result of the oldest request; empty if it has none yet.
     Optional<Result> next() {
         var first = waiting.peek();
         if (first == null || first.result == null) {
@@ -80,19 +80,19 @@ final class InFlightRequests {
         return Optional.of(first.result);
     }
 
-    /// An answer is written.
+    /// Records that the write of a response has started.
     void sending() {
         unsent++;
     }
 
-    /// The network has taken one.
+    /// Records that the write of a response has completed.
     void sent() {
         unsent--;
     }
 
-    /// Ends what any of them waits for.
+    /// Asks all waiting handlers to respond with the data that they have.
     void hurry() {
-        // Some are answered at once, which changes the queue.
+        // Iterate over a copy: some requests are answered immediately, which modifies the queue.
         List.copyOf(waiting).forEach(entry -> entry.exchange.context().hurry().complete(null));
     }
 
@@ -101,7 +101,7 @@ final class InFlightRequests {
         List.copyOf(waiting).forEach(entry -> entry.exchange.context().stop());
     }
 
-    /// The connection has ended: whatever is answered is dropped.
+    /// Stops all requests and releases their queued responses, because the connection has ended.
     void end() {
         stop();
         for (var entry : waiting) {

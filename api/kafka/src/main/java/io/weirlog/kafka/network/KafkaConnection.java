@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
 final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
-    /// As with Kafka's brokers; its clients go a minute earlier.
+    /// The idle timeout of Kafka's brokers. Kafka's clients close idle connections a minute earlier.
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
-    /// Clients give up a request long before.
+    /// How long a client may leave its responses unread. Clients time out their requests much earlier.
     private static final long UNREAD_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     private final KafkaListener port;
@@ -99,11 +99,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         changedNanos = clock.nanoTime();
         intake.add((ByteBuf) read);
-        // Appends do what they can on this thread, once all that has come is with its partitions.
+        // Shards take their turns on this thread if they can, after all received batches have been queued.
         CallerRunsExecutor.within(() -> proceed(context));
     }
 
-    /// Begins what can begin now.
+    /// Starts every request that may start now.
     private void proceed(ChannelHandlerContext context) {
         if (proceeding) {
             return; // An answer was there at once.
@@ -133,8 +133,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         return takesNothing() ? intake.peek() : intake.read(context);
     }
 
-    /// Behind a message of a login nothing is read before its answer: who the client is, and what form its next
-    /// message has, follow from that.
+    /// Returns whether reading is suspended. A SASL request suspends it until the response, which determines the
+    /// client's identity and the format of its next message.
     private boolean takesNothing() {
         return ended || drains || inFlight.isLoggingIn();
     }
@@ -167,7 +167,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Any thread.
+    /// Runs the handler and passes the result to the connection's thread. May be called on any thread.
     private void serve(ChannelHandlerContext context, InFlightRequests.Entry entry) {
         var _ = entry.exchange().answer().thenAccept(result -> {
             if (context.executor().inEventLoop()) {
@@ -201,7 +201,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Replaces the last answer of a login if the user's quota has no place for the connection.
+    /// Replaces the final response of a login with an error if the user's connection quota is exhausted.
     private Result withinQuota(Exchange exchange, Result result) {
         if (exchange.key() != ApiKeys.SASL_AUTHENTICATE
                 || !(result instanceof Result.Response(var _, var error) && error == Errors.NONE)
@@ -247,7 +247,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         port.meters().sent(session.client(), encoded);
         var parts = encoded.parts();
         inFlight.sending();
-        // Whatever followed a part that is missing would be taken for its rest.
+        // Close the connection if any part fails: the client would misread later bytes as the missing part.
         parts.subList(0, parts.size() - 1)
                 .forEach(part -> context.write(part).addListener((ChannelFutureListener) sent -> {
                     if (!sent.isSuccess()) {
@@ -274,7 +274,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         var _ = context.close();
     }
 
-    /// Ends connections with which nothing happens any more.
+    /// Closes the connection if it has exceeded a time limit.
     private void checkTimeouts(ChannelHandlerContext context) {
         var nowNanos = clock.nanoTime();
         intake.expireWait(context, nowNanos);
@@ -300,7 +300,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /// Lets go of all that is not sent yet.
+    /// Releases all pending requests and queued responses.
     private void finish() {
         ended = true;
         intake.close();

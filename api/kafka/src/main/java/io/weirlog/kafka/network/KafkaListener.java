@@ -53,7 +53,7 @@ public final class KafkaListener implements ClientListener {
     ///
     /// @param listener the port's name in the list of clients and in the audit trail
     /// @param executor for requests whose handlers may block
-    /// @param login how clients are let in
+    /// @param login the dependencies for authenticating clients
     public record Dependencies(
             String listener,
             HandlerRegistry apis,
@@ -72,10 +72,10 @@ public final class KafkaListener implements ClientListener {
 
     /// The limits of clients.
     ///
-    /// @param connections counts those of all ports for clients
-    /// @param users counts them for each user
-    /// @param memory what requests hold from their first byte to their answer
-    /// @param appends what batches hold that are not appended yet, those of other ports among them
+    /// @param connections counts the connections of all client ports
+    /// @param users counts the connections of each user
+    /// @param memory the memory that requests hold from their first byte until their response
+    /// @param appends the memory of batches that await their append, shared with other ports
     /// @param throttle charged for each request
     /// @param timing for the time limits of connections
     public record Limits(
@@ -155,7 +155,7 @@ public final class KafkaListener implements ClientListener {
             if (drains) {
                 var _ = channel.close(); // It connected while the others were being drained.
             }
-            // This precedes the first byte, or silent connections would keep their places from users.
+            // Register before the first byte arrives, or silent connections could occupy the slots that users need.
             Runnable keepPlace = dependencies.login().mode() == AuthMode.ON
                     ? limits.connections().awaitLogin(client, channel)
                     : () -> {};
@@ -210,7 +210,7 @@ public final class KafkaListener implements ClientListener {
         return limits.timing();
     }
 
-    /// Counts the connection for its user until it ends, or returns why the user's quota has no place for it.
+    /// Counts the connection for its user until it ends, or returns why the user's quota refuses it.
     Optional<Problem> admit(ConnectedClients.Connection connection, ClientIdentity client) {
         if (connection.countsFor(client.principalName())) {
             return Optional.empty();

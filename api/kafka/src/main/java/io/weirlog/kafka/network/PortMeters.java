@@ -103,7 +103,7 @@ public final class PortMeters implements AutoCloseable {
             case Result.Response(var _, var reported) -> reported;
             case Result.LastResponse(var answer, var _) -> answer.error();
             case Result.None() -> Errors.NONE;
-            // So clients name it, too.
+            // Clients report a disconnect under the same error.
             case Result.Disconnect _ -> Errors.NETWORK_EXCEPTION;
         };
         return error == Errors.NONE ? "OK" : error.name();

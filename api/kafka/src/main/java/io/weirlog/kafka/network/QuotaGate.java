@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Lets each request of a connection take its turn before it is read, so that parallel connections keep to one quota
-/// and hold no memory while they wait. Used by the connection's thread.
+/// Makes each request of a connection wait for its quota before it is read, so that parallel connections share one
+/// quota and hold no memory while they wait. Used by the connection's thread.
 ///
 /// The protocol cannot report this wait, and clients give up a request after 30 seconds. So a request that has waited
 /// for long is served on credit, and its answer reports the debt.
 final class QuotaGate {
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);
-    /// Beyond it there is no credit: a client could otherwise evade its quota by new connections.
+    /// A client with more debt than this gets no credit. Otherwise it could evade its quota by reconnecting.
     private static final Duration DEBT_MAX = Duration.ofMinutes(1);
 
     private final Throttle throttle;
@@ -26,7 +26,7 @@ final class QuotaGate {
 
     private record Waiting(Turn turn, ClientIdentity client, List<Throttle.Use> uses, long sinceNanos) {}
 
-    /// What became of a wait.
+    /// The result of checking a waiting request for expiry.
     enum Expiry {
         NONE,
         ADMITTED,
@@ -70,7 +70,7 @@ final class QuotaGate {
         }
     }
 
-    /// Gives up the place. The request is announced again.
+    /// Removes the waiting request from the quota's queue. It will be announced again.
     void withdraw() {
         if (waiting != null && waiting.turn().withdraw()) {
             waiting = null;

@@ -22,7 +22,7 @@ final class QuotaPause {
     private boolean on;
     private long endNanos;
 
-    /// @param frames take what is read meanwhile
+    /// @param frames buffers the bytes that are read during the pause
     QuotaPause(Throttle throttle, Supplier<ClientIdentity> client, FrameReader frames, ReplicationClock clock) {
         this.throttle = throttle;
         this.client = client;
@@ -34,7 +34,7 @@ final class QuotaPause {
         return on;
     }
 
-    /// Begins, or lasts until then if it has begun.
+    /// Starts a pause that ends after `delay`, or moves the end of the current pause to that time.
     ///
     /// @param over runs when the client may go on; not if the connection ends before
     void begin(ChannelHandlerContext context, Duration delay, Runnable over) {

@@ -35,7 +35,7 @@ final class RequestIntake {
 
     /// The calls to the connection.
     interface Connection {
-        /// A wait is over.
+        /// Resumes request processing after a wait.
         void proceed(ChannelHandlerContext context);
 
         /// Ends the connection, which closes this intake.
@@ -61,7 +61,7 @@ final class RequestIntake {
         this.gate = new QuotaGate(encoding.throttle(), frames, clock);
     }
 
-    /// @param bytes taken over
+    /// @param bytes the intake takes ownership of this buffer
     void add(ByteBuf bytes) {
         frames.add(bytes);
     }
@@ -81,7 +81,8 @@ final class RequestIntake {
         return next == null && !lacksRoom && !holdsBack();
     }
 
-    /// A request that holds memory already is read to its end, and served: it would keep that from others.
+    /// Returns whether a quota suspends reading. A request that has reserved memory is still read and served, so that
+    /// it does not withhold the memory from others.
     private boolean holdsBack() {
         return (pause.isOn() || gate.isWaiting()) && !frames.isGathering();
     }
@@ -120,7 +121,8 @@ final class RequestIntake {
             next = Exchange.open(frame, port.apis(), session, encoding);
             connected.known(next.context().client());
             if (!LoginSession.BEFORE_LOGIN.contains(next.key())) {
-                // A client without SASL gets its place here. The protocol has no error for a refusal.
+                // A client without SASL is checked against the connection quota here. The protocol has no error for a
+                // refusal.
                 port.admit(connected, next.context().client())
                         .ifPresent(refusal -> connection.end(context, refusal.getMessage()));
             }
@@ -169,7 +171,7 @@ final class RequestIntake {
         return !holdsBack() && frames.isLate(nowNanos);
     }
 
-    /// Drops what has not started.
+    /// Releases the buffered bytes and any request that has not started.
     void close() {
         gate.withdraw();
         frames.close();

@@ -14,17 +14,17 @@ import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// Finds what requests count for. The response carries the throttle time, and the connection is not read for that
-/// time (KIP-219). A client that waits by itself then has no request in flight that could time out.
+/// Computes the quota usage of requests. The response carries the throttle time, and the connection is not read for
+/// that time (KIP-219). A client that waits by itself then has no request in flight that could time out.
 public final class RequestQuota {
     private static final Use REQUEST = new Use(QuotaKey.REQUESTS_PER_SECOND, 1);
 
     private RequestQuota() {}
 
-    /// Returns what a request counts for. Requests before a login are free: all clients that log in at the same time
+    /// Returns the quota usage of a request. Requests before a login are free: all clients that log in at the same time
     /// would share the anonymous quota.
     ///
-    /// @param requestBytes as they came
+    /// @param requestBytes the size of the request on the wire
     static List<Use> uses(ClientIdentity client, short apiKey, int requestBytes) {
         if (client.principal() instanceof ClientIdentity.Principal.Anonymous
                 && ApiKeys.hasId(apiKey)
@@ -41,7 +41,7 @@ public final class RequestQuota {
         return throttle.isOn() ? throttle.owed(client, uses(client, api.id, 0)) : Duration.ZERO;
     }
 
-    /// Returns the same for an answer, which its handler has charged.
+    /// Returns how long the client has to wait for the usage that the handler has already charged for a response.
     static Duration owed(Throttle throttle, ClientIdentity client, ApiMessage answer) {
         return switch (answer) {
             case FetchResponseData _, ShareFetchResponseData _ ->

@@ -5,7 +5,7 @@ import io.weirlog.server.config.NodeConfig;
 /// The largest requests that the port reads. It can refuse a larger one only by closing the connection, and producers
 /// answer that by sending it again. So Produce requests may be as large as at Kafka, if the memory allows it.
 ///
-/// @param bytesMax of any other request
+/// @param bytesMax the limit for all requests except Produce
 /// @param produceBytesMax at least `bytesMax`
 public record RequestSizes(int bytesMax, int produceBytesMax) {
     /// The default of Kafka's `socket.request.max.bytes`.

@@ -105,7 +105,7 @@ final class ResponseWriter implements Writable {
                 cut();
                 parts.add(tls ? new SliceChunks(slice) : new SliceRegion(slice));
             }
-            // Those that were copied are few bytes: a part of their own would cost more than to copy them again.
+            // Records in memory are small, so copying them again is cheaper than writing a separate part.
             case MemoryRecords memory -> fields.writeBytes(memory.buffer());
             case JoinedRecords(var joined) -> joined.forEach(this::writeRecords);
             default -> throw new IllegalArgumentException("records of an unknown kind: " + records.getClass());

@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.SaslAuthenticateResponse;
 /// Exchanges the messages of a login (KIP-152).
 public final class SaslAuthenticateHandler
         extends ApiHandler<SaslAuthenticateRequestData, SaslAuthenticateResponseData> {
-    /// A refusal takes its time, so that a connection tries few passwords.
+    /// Refusals are delayed by this time to slow down password guessing.
     private static final int REFUSAL_MILLIS = 200;
 
     public SaslAuthenticateHandler() {
@@ -44,7 +44,7 @@ public final class SaslAuthenticateHandler
             context.connection().authorizer().refused(context.client(), e);
             return switch (e.why()) {
                 case CREDENTIALS -> refused(e);
-                // Clients take an error for final, and connect again without one.
+                // Clients treat an error response as fatal, but reconnect after a plain disconnect.
                 case OVERLOADED -> late(new Reply.Disconnect("it could not log in: " + e.getMessage()));
             };
         }

@@ -32,7 +32,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 /// names session 0, so clients list all their partitions in each request.
 public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchResponseData> {
     private static final long UNKNOWN_OFFSET = -1;
-    /// Some clients give up a fetch ten seconds after its own time to wait.
+    /// The longest wait for the read quota. Some clients time out a fetch ten seconds after its maximum wait.
     private static final long TURN_SECONDS_MAX = 5;
 
     private final PartitionFetcher.Sources sources;
@@ -142,8 +142,8 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         return turns.isLimited() ? fetched.thenCompose(reply -> atTurn(reply, request, context, turns)) : fetched;
     }
 
-    /// Passes on an answer whose turn has come. Any other is read again at its turn. If that takes too long, the client
-    /// gets no records and asks again, as with Kafka's brokers.
+    /// Returns the response if the read quota allows it now. Otherwise waits for the quota and repeats the read. If the
+    /// wait is too long, the client gets no records and fetches again, as with Kafka's brokers.
     private CompletableFuture<Reply> atTurn(
             Reply reply, FetchRequestData request, RequestContext context, ReadTurns turns) {
         if (!(reply instanceof Reply.Body(FetchResponseData answer, var slices))) {
@@ -163,7 +163,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
                         granted ? fetch(request.duplicate().setMaxWaitMs(0), context, turns) : Reply.now(answer));
     }
 
-    /// Whether it reads an older segment, whose index may have to be opened, or made anew from all its records.
+    /// Returns whether the fetch reads an older segment, whose index may have to be opened or rebuilt from its records.
     private boolean reachesBack(FetchRequestData request) {
         for (var topic : request.topics()) {
             var named = sources.partitions().topic(topic.topicId(), topic.topic());

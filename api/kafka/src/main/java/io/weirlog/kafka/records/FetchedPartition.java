@@ -14,11 +14,11 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 ///
 /// @param answer as the client gets it, records included
 /// @param slice to be closed if the answer is not sent; empty if the answer has a copy
-/// @param more where there will be more to read; empty if the client has to be answered at once: it has to know of
-///     something, or there is more already
+/// @param more the condition to wait for; empty if the response must be sent at once, because it has news such as an
+///     error, or more records are already available
 record FetchedPartition(PartitionData answer, Optional<LogSlice> slice, Optional<More> more)
         implements DelayedFetch.Result {
-    /// Once there is something to read beyond `end`, or the download from the archive has ended.
+    /// A wake-up condition: records become readable beyond `end`, or the download from the archive ends.
     record More(TopicPartition id, Offset end, IsolationLevel isolation, Optional<Download> download) {
         ReplicaManager.Watch watch(ReplicaManager partitions, Runnable wake) {
             if (download.isPresent()) {

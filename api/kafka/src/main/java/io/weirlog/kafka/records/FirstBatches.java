@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.RetriableException;
 final class FirstBatches {
     private static final int PRODUCERS_MAX = 10_000;
 
-    /// The batch may come again to another broker, so the wait has to end by itself.
+    /// The producer may retry the batch at another broker, so entries must expire.
     static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     /// A partition as requests name it, by its topic's id or name. The broker may not know it yet.
@@ -31,7 +31,7 @@ final class FirstBatches {
     /// When each first batch arrived last, the oldest first.
     private final LinkedHashMap<Producer, Long> arrivalNanos = new LinkedHashMap<>();
 
-    /// Lets appends pass without the lock, which they can almost always.
+    /// Whether `arrivalNanos` has entries. It rarely does, so most appends skip the lock.
     private volatile boolean any;
 
     /// Notes a batch with sequence 0, and returns the receiver of its outcome.

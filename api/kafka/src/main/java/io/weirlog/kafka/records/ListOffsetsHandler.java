@@ -38,7 +38,7 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
     private static final byte READ_COMMITTED = 1;
     /// From this version on clients know the epoch of the leader that answers.
     private static final int EPOCHS_SINCE = 4;
-    /// From this version on clients know the error for a leader that has just begun.
+    /// The first version whose clients understand `OFFSET_NOT_AVAILABLE` from a newly elected leader.
     private static final int NOT_AVAILABLE_SINCE = 5;
 
     private static final Map<Long, OffsetQuery> PLACES = Map.of(
@@ -102,7 +102,8 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
         return broker.entries().reads().list(id.get(), query.get(), isolation).thenAccept(listed::complete);
     }
 
-    /// Negative times stand for places in the log. Empty for one that is not known: none is a time.
+    /// Maps a timestamp to a query. Negative values name special positions, never times, so an unknown one yields
+    /// empty.
     private static Optional<OffsetQuery> query(long timestamp) {
         return timestamp < 0
                 ? Optional.ofNullable(PLACES.get(timestamp))
@@ -119,7 +120,7 @@ public final class ListOffsetsHandler extends BrokerHandler<ListOffsetsRequestDa
                         epoch.ifPresent(known -> response.setLeaderEpoch(known.value()));
                     }
                 }
-                // That there is no such offset is said by the answer's defaults.
+                // The response's default values mean that no such offset exists.
                 case OffsetResult.TooLate _ -> {}
                 case OffsetResult.Refused(var refusal) -> failed(error(refusal));
             }

@@ -37,7 +37,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// Reads single partitions for one Fetch request.
 final class PartitionFetcher {
-    /// A smaller slice is copied into the answer: one call to the system for the whole answer instead of three.
+    /// Slices up to this size are copied into the response, which then needs one system call instead of three.
     private static final int COPIED_SLICE_BYTES_MAX = 16 * 1024;
     /// Slices beyond this many bytes of an answer stay in their files until the connection takes them.
     private static final int COPIED_BYTES_MAX = 64 * 1024;
@@ -69,21 +69,23 @@ final class PartitionFetcher {
         this.version = version;
     }
 
-    /// The room in one answer.
+    /// The byte budget of one response.
     ///
-    /// @param bytesMax of the whole answer
-    /// @param bytesFound in the partitions before
+    /// @param bytesMax the limit for the whole response
+    /// @param bytesFound the bytes already read from earlier partitions
     record Room(long bytesMax, long bytesFound) {
         long bytesLeft() {
             return bytesMax - bytesFound;
         }
 
-        /// Then the first batch comes whole, however large it is. Its reader would never get beyond it otherwise.
+        /// Returns whether the response has no records yet. The first batch is then returned regardless of its size, so
+        /// that the consumer can make progress.
         boolean isUnused() {
             return bytesFound == 0;
         }
 
-        /// The bound is for the sum of the answer: a client may ask for thousands of partitions, and not read.
+        /// Returns whether the slice may be copied. The limit covers the whole response, because a client may request
+        /// thousands of partitions and never read the response.
         boolean allowsCopy(LogSlice slice) {
             return slice.length() <= COPIED_SLICE_BYTES_MAX && bytesFound + slice.length() <= COPIED_BYTES_MAX;
         }
@@ -95,7 +97,7 @@ final class PartitionFetcher {
 
     /// Reads as many whole batches as there is room for.
     ///
-    /// @return complete if there is data
+    /// @return a future that is already complete if there is data
     CompletableFuture<FetchedPartition> fetch(RequestedTopic topic, FetchPartition wanted, Room room) {
         var found = topic.partition(wanted.partition());
         if (found.isEmpty()) {

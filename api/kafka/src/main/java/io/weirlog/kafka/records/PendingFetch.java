@@ -34,7 +34,7 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
     public record Dependencies(
             ReplicaManager partitions, Executor executor, ScheduledExecutorService timers, boolean oneDisk) {}
 
-    /// @param bytesMax the most that the node answers with
+    /// @param bytesMax the broker's limit on the record bytes of a response
     PendingFetch(
             Dependencies dependencies,
             FetchRequestData request,

@@ -39,7 +39,7 @@ final class PendingProduce {
     private final ClientIdentity client;
     private final short version;
     private final ProduceResponseData data = new ProduceResponseData();
-    /// One more than there are results to come, until all are expected.
+    /// The number of outstanding results, plus one until `whole` is called.
     private final AtomicInteger missing = new AtomicInteger(1);
 
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
@@ -62,13 +62,13 @@ final class PendingProduce {
         data.responses().add(topic);
     }
 
-    /// Waits for what becomes of one batch.
+    /// Registers a batch whose result the response must wait for.
     Expected expect(String topic, TopicPartition id, PartitionProduceResponse response) {
         missing.incrementAndGet();
         return new Expected(topic, id, response);
     }
 
-    /// All are expected.
+    /// Returns the future response. Call it once, after all batches are registered.
     CompletableFuture<Reply> whole() {
         oneLess();
         return reply;
@@ -118,7 +118,8 @@ final class PendingProduce {
                     response.setErrorMessage("the producer has used this sequence for other records, so these are not"
                             + " stored: send them again with a new producer");
                 }
-                // A success could lose the batch, and a refusal would bring it back under a new epoch.
+                // Reporting success could lose the batch, and after a refusal the producer would resend it under a new
+                // epoch.
                 case AppendResult.Repeated repeated
                 when repeated.uncertain() -> {
                     failed(Errors.REQUEST_TIMED_OUT);
@@ -145,7 +146,7 @@ final class PendingProduce {
             oneLess();
         }
 
-        /// In place of an outcome, for records that are refused before an append begins.
+        /// Completes the batch with an error when it is rejected before the append starts.
         void rejected(Errors error, String why) {
             invalid.report(client, topic, id.partition(), why);
             response.setErrorCode(error.code()).setErrorMessage(why);
@@ -199,7 +200,7 @@ final class PendingProduce {
                         .setLeaderId(broker)
                         .setLeaderEpoch(leader.epoch().value()));
                 synchronized (data) {
-                    // Java's producers fail if a broker is there twice.
+                    // Java producers fail if a broker is listed twice.
                     if (data.nodeEndpoints().find(broker) == null) {
                         data.nodeEndpoints()
                                 .add(new NodeEndpoint()

@@ -66,8 +66,8 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         this.batchBytesMax = batchBytesMax(broker.config(), topics);
     }
 
-    /// The node's limit for batches, beside the topic's. `max.request.bytes` is one if an operator has set it, or
-    /// while followers may be unable to copy a larger batch.
+    /// Returns the broker's batch size limit, which applies in addition to the topic's. The limit is
+    /// `max.request.bytes` if an operator has set it, or while followers may be unable to copy a larger batch.
     private static IntSupplier batchBytesMax(NodeConfig config, TopicLookup topics) {
         var isSet = config.settings().stream()
                 .anyMatch(setting -> setting.key().equals(ConfigKeys.MAX_REQUEST_BYTES.name())
