@@ -30,7 +30,7 @@ final class BrokerServices implements AutoCloseable {
     private final List<BrokerPart> parts;
     private final ResourceStack resources = new ResourceStack();
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     record Dependencies(ExecutorService executor, MeterRegistry registry, AccessControl access, NodeApi node) {}
 
     BrokerServices(NodeIdentity identity, BrokerMetadata metadata, BrokerDevices devices, Dependencies dependencies)

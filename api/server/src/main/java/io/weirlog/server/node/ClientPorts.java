@@ -77,7 +77,7 @@ final class ClientPorts implements AutoCloseable {
             Quotas quotas,
             RequestMemory appends) {}
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     /// @param timers for short tasks
     record Dependencies(
             ExecutorService executor,

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 /// Converts settlements and leases to the messages between brokers, and back. Decoding throws a [ProblemException] for
 /// a malformed message.
 public final class LeaseMessages {
-    /// Bounds what the settlements of one message expand to.
+    /// The maximum number of settlements that one message may expand to.
     private static final int SETTLEMENTS_MAX = QueueLimits.OPEN_MAX;
 
     private LeaseMessages() {}

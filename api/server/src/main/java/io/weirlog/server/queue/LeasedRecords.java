@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 public final class LeasedRecords {
     private static final int AHEAD_BYTES_MIN = 16 << 10;
     private static final int AHEAD_BYTES_MAX = 256 << 10;
-    /// A range of this size is worth a read of its own.
+    /// A range of at least this size is read directly, without read-ahead.
     private static final int UNCACHED_BYTES = 64 << 10;
     private static final int READ_BYTES_MAX = 4 << 20;
     private static final long SHARED_READ_SECONDS_MAX = 5;
@@ -43,7 +43,7 @@ public final class LeasedRecords {
         long endOfEpoch(TopicPartition partition, LeaderEpoch epoch, RecordChunk chunk);
     }
 
-    /// @param nextOffset the offsets of the range before it that have no record are gone
+    /// @param nextOffset where the read ended; earlier offsets of the range without a record are gone
     public record Read(List<ConsumedRecord> records, long nextOffset) {}
 
     public LeasedRecords(Source source, long cacheBytes, LongSupplier nanoTime) {
@@ -109,7 +109,7 @@ public final class LeasedRecords {
         var partition = range.partition();
         try {
             int bytes = Math.clamp(cache.shareBytes(), AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
-            // Workers arrive in any order. Those with the offsets just before this one are about to come.
+            // Workers arrive in any order, so also read the offsets just before this one: they will be requested soon.
             long cachedEnd = cache.end(partition).orElse(from);
             long start = cachedEnd < from && from - cachedEnd < bytes / 2 / Math.max(1, recordBytes) ? cachedEnd : from;
             var chunk = fetch(range, start, bytes);

@@ -42,7 +42,7 @@ public final class LocalOffers {
     private final Semaphore scans = new Semaphore(SCANS_MAX, true);
     private final Semaphore largeBatches = new Semaphore(1, true);
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     public LocalOffers(TopicLookup topics, ReplicaManager partitions, Executor executor) {
         this.topics = topics;
         this.partitions = partitions;

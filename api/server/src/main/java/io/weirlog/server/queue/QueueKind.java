@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Queues as one kind of coordinators.
+/// Plugs the queue coordinator into the generic coordinator runtime.
 public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply> {
     private static final Subject SUBJECT = new Subject("queue", "queues", "queue");
 
@@ -86,8 +86,8 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
                 QueueError.BUSY, "the queue's coordinator has " + requestsMax + " requests in flight: try again later");
     }
 
-    /// Settlements are always taken: otherwise the leases of finished and of running jobs would expire meanwhile. They
-    /// write only for open jobs, which are bounded.
+    /// Settlements are accepted even while nothing can be committed; otherwise the leases of finished and running jobs
+    /// would expire. They write records only for open jobs, whose number is bounded.
     @Override
     public boolean needsCommit(QueueRequest request) {
         return switch (request) {

@@ -23,7 +23,8 @@ final class QueueMachineAdapter implements CoordinatorMachine<QueueRequest, Queu
     private final QueueMachine machine;
     private final Supplier<Topics> topics;
     private final Function<Demand, CompletableFuture<Offer>> leaders;
-    /// Offers wait for it, because a coordinator refuses requests while it loads.
+    /// The coordinator's inbox, available once it has loaded. Offers wait for it, because a loading coordinator refuses
+    /// requests.
     private final CompletableFuture<Consumer<QueueRequest>> coordinator = new CompletableFuture<>();
 
     QueueMachineAdapter(

@@ -9,7 +9,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
 
-/// Translates refusals about queues into the contract's problems.
+/// Translates a queue coordinator's refusals into errors for clients.
 public final class QueueProblems {
     private static final long RETRY_MILLIS = 100;
 

@@ -41,7 +41,7 @@ public final class QueueTransactions {
     private final OpenTransactions transactions;
     private final Executor later;
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     public QueueTransactions(
             TopicLookup topics,
             Queues queues,

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// The cluster's queues, at any broker and for any protocol. Thread-safe; no method blocks or checks rights.
 ///
-/// A call looks for the coordinator for ten seconds beyond its own wait, and may reach it twice. Results complete on
-/// threads that must not be held up, and fail with a [io.weirlog.server.request.ProblemException]. Only [#create]
-/// creates the topic `__queues`.
+/// A call looks for the coordinator for up to ten seconds beyond its own wait, and may be delivered twice. Callbacks on
+/// the results must not block. Results fail with a [io.weirlog.server.request.ProblemException]. Only [#create] creates
+/// the topic `__queues`.
 public interface Queues {
     /// A take in flight.
     interface Taking {
@@ -58,7 +58,7 @@ public interface Queues {
     /// Unlike the RPC, this accepts topics that do not exist yet.
     CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request);
 
-    /// Returns what the coordinator knows. The ends of partitions may be some seconds old.
+    /// Returns the coordinator's view of the queue. The partitions' end offsets may be a few seconds old.
     CompletableFuture<DescribeQueueResponse> describe(String queue);
 
     /// As [#describe], with the current ends from the partitions' leaders.

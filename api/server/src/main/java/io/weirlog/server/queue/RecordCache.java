@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 final class RecordCache {
     /// Deleted records can still be delivered for this long.
     static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
-    /// The heap of a record's or a header's objects.
+    /// The heap overhead of one record or header.
     private static final int OBJECT_BYTES = 200;
     /// Workers read near the cursors of a few queues. More chunks would only keep finished jobs.
     private static final int CHUNKS_PER_PARTITION_MAX = 8;

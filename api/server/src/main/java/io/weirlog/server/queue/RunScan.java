@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the jobs in a slice of a log, as runs of consecutive offsets.
 ///
-/// The header is enough for an ordinary batch, because the broker that delivers it validates it. No job may be skipped
-/// on the word of a flipped bit, so a batch that has offsets without a job is read and validated here.
+/// The header is enough for an ordinary batch, because the broker that delivers it validates it. A corrupt header must
+/// never cause a job to be skipped, so a batch that has offsets without a job is read and validated here.
 final class RunScan {
     private static final int WINDOW_BYTES = 16 << 10;
     private static final int SMALL_BATCH_BYTES = 2 << 20;
@@ -81,7 +81,7 @@ final class RunScan {
         return runs;
     }
 
-    /// The end of what [#runs] covers.
+    /// Returns the offset after the range that [#runs] covers.
     long next() {
         return next;
     }

@@ -37,7 +37,8 @@ public final class ArchiveReporter implements AutoCloseable {
     /// Allows for the upload itself where intervals are short.
     private static final long GRACE_MILLIS = 10_000;
 
-    /// Two other brokers step in, each one interval later.
+    /// The age in intervals after which a checkpoint is overdue. It allows for two fallback brokers, each of which
+    /// starts one interval later.
     private static final int CHECKPOINT_INTERVALS_MAX = 5;
 
     private final TopicLookup topics;

@@ -57,7 +57,8 @@ public final class ArchiveRisk {
         this.checkpoints = checkpoints;
     }
 
-    /// May wait for the store, but asks it only while records are at risk. For one thread.
+    /// Records the current metadata and looks for new checkpoints. It may block on the store, which it queries only
+    /// while records are at risk. Only one thread may call it.
     public void tick() {
         var image = remember();
         var prefix = image.archivePrefix();

@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// `weirlog.internal.v1.BrokerService`: translates.
+/// Implements `weirlog.internal.v1.BrokerService` by delegating to the broker's components.
 public final class BrokerApi {
     private static final int WAIT_MILLIS_MAX = 30_000;
 
@@ -171,12 +171,12 @@ public final class BrokerApi {
                 .orElseThrow(() -> ProblemException.invalid("the request names no partition, or no offsets"));
     }
 
-    /// Empty if it names none.
+    /// Returns empty if the topic id or the partition number is invalid.
     static Optional<TopicPartition> partition(LogRef log) {
         return Uuids.partition(log.getTopicId(), log.getPartition());
     }
 
-    /// A topic that is gone again by then is as open as it will ever be.
+    /// Waits until the topic's partitions are open. A topic that has been deleted meanwhile counts as open.
     private boolean isOpen(AwaitTopicRequest request, Duration wait) {
         var id = TopicId.fromBytes(request.getTopicId().toByteArray());
         try {

@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// What the brokers in service measure now.
+/// Collects current measurements from the unfenced brokers.
 public final class BrokerObservations {
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -42,7 +42,7 @@ public final class BrokerObservations {
     private final Map<Observed, Asked> latest = new ConcurrentHashMap<>();
 
     private record Asked(long atNanos, CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> answers) {
-        /// Whether it is good enough for somebody else who asks now.
+        /// Whether a new caller can reuse these responses.
         boolean isFresh() {
             return !answers.isDone() || System.nanoTime() - atNanos < FRESH_NANOS;
         }
@@ -54,9 +54,9 @@ public final class BrokerObservations {
         this.fanOut = fanOut;
     }
 
-    /// Takes five seconds at most.
+    /// Queries the selected brokers and completes within five seconds.
     ///
-    /// @param whom the others are not asked
+    /// @param whom selects the brokers to query
     public CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> ask(
             MetadataImage image, Observed observed, Predicate<BrokerId> whom) {
         return fanOut.ask(
@@ -155,8 +155,8 @@ public final class BrokerObservations {
                 .thenApply(answers -> Optional.ofNullable(answers.given().get(broker)));
     }
 
-    /// As [#ask] of all brokers, for people who look at them: however many there are, the brokers are asked once in
-    /// a second.
+    /// Like [#ask] for all brokers, but callers share the responses. The brokers are queried at most once a second for
+    /// each kind of observation.
     public CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> askAll(
             MetadataImage image, Observed observed) {
         var asked = latest.compute(

@@ -10,15 +10,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/// What a broker says of itself.
+/// A broker's report on its own state.
 ///
-/// @param logs of the partitions asked for, those that it keeps and has open
+/// @param logs the logs of the requested partitions that the broker hosts and has open
 /// @param fullDirectories take no appends because of `disk.reserve`
 /// @param failedDirectories are out of service, each with the reason
-/// @param loadingGroupPartitions of `__offsets`, whose groups it cannot serve yet
-/// @param loadingSince how long ago the first of these began
-/// @param directoriesSince since when each of the full and the failed directories has been so, by its text there; not
-///     all have to be known
+/// @param loadingGroupPartitions the number of `__offsets` partitions whose groups the broker cannot serve yet
+/// @param loadingSince how long ago the first of these partitions began to load
+/// @param directoriesSince when each directory became full or failed, keyed by its entry in those lists; some may be
+///     missing
 /// @param replicas of the partitions asked for, and of some others that are out of service there, or whose appends are
 ///     slow
 /// @param advice for some of the failed directories

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 
 /// Builds this broker's [BrokerReport], for health checks and for the search for the most complete log.
 public final class BrokerReporter {
-    /// More than two logs can differ by, unless leaders change faster than records come.
+    /// The number of leader epochs reported per log. Two logs differ by fewer, unless leaders change faster than
+    /// records arrive.
     private static final int EPOCHS_MAX = 64;
 
     private final BrokerId self;
@@ -33,7 +34,7 @@ public final class BrokerReporter {
     private final VitalsReader vitals;
     private final Supplier<ClientTroubles> clients;
 
-    /// @param appends what became of the latest ones
+    /// @param appends the recent refused and slow appends
     public BrokerReporter(
             TopicLookup topics,
             ReplicaManager partitions,

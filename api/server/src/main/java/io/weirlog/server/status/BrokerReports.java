@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/// Asks all brokers in service how they are doing, at the same time.
+/// Collects the reports of all unfenced brokers in parallel.
 public final class BrokerReports {
     static final int LOGS_MAX = 1_000;
 
@@ -40,23 +40,23 @@ public final class BrokerReports {
         this.fanOut = fanOut;
     }
 
-    /// What came of it.
+    /// The responses of the brokers.
     ///
-    /// @param silent in service, as the metadata say, but without an answer
+    /// @param silent the unfenced brokers that did not respond
     public record Answers(List<BrokerReport> reports, List<BrokerId> silent) {
         public Answers {
             reports = List.copyOf(reports);
             silent = List.copyOf(silent);
         }
 
-        /// What that broker has said, if it has.
+        /// Returns the broker's report; empty if it sent none.
         public Optional<BrokerReport> of(BrokerId broker) {
             return reports.stream()
                     .filter(report -> report.broker().equals(broker))
                     .findFirst();
         }
 
-        /// What that broker has said of its replica, if there was anything to tell.
+        /// Returns the broker's report on its replica, if there is one.
         public Optional<ReplicaReport> replica(BrokerId broker, TopicPartition id) {
             return of(broker)
                     .flatMap(report -> Optional.ofNullable(report.replicas().get(id)));
@@ -78,7 +78,8 @@ public final class BrokerReports {
                     .collect(Collectors.toMap(TopicArchiveStatus::getTopic, topic -> topic, ArchiveReporter::sum));
         }
 
-        /// The logs of a partition's replicas, the most complete first; of equal ones the preferred leader's.
+        /// Returns the logs of a partition's replicas, the most complete first. Ties follow the order of leader
+        /// preference.
         public List<LogEnd> logs(TopicPartition id, List<BrokerId> replicas) {
             return LogEnd.ranked(replicas.stream()
                     .flatMap(replica -> reports.stream()
@@ -88,7 +89,7 @@ public final class BrokerReports {
         }
     }
 
-    /// Takes five seconds at most.
+    /// Queries all unfenced brokers and completes within five seconds.
     ///
     /// @param logs at most [#LOGS_MAX] are asked for
     public CompletableFuture<Answers> ask(MetadataImage image, Collection<TopicPartition> logs) {
@@ -108,7 +109,7 @@ public final class BrokerReports {
         return report(broker, service.describeBroker(request.build()));
     }
 
-    // As they are sent.
+    // The methods below convert reports to and from protobuf.
 
     static LogRef ref(TopicPartition id) {
         return LogRef.newBuilder()

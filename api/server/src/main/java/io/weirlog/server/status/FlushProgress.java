@@ -29,7 +29,7 @@ final class FlushProgress {
         String problem = SLOW;
     }
 
-    /// @param patienceMillis how long a partition may meet obstacles without an upload
+    /// @param patienceMillis how long a partition may be blocked without an upload before it is given up
     FlushProgress(List<TopicPartition> partitions, long patienceMillis) {
         this.patienceMillis = patienceMillis;
         partitions.forEach(id -> waiting.put(id, new Wait()));
@@ -54,7 +54,7 @@ final class FlushProgress {
         if (archiveEnd.filter(end -> end.value() >= wait.end).isPresent()) {
             waiting.remove(id);
         } else if (!obstacle.isEmpty()) {
-            // The deadline may cut the last question short, which says nothing about the cause.
+            // The deadline may cut the last poll short, so a missing report does not replace a known cause.
             wait.problem = report.isPresent() || wait.end == Long.MAX_VALUE ? obstacle : wait.problem;
             wait.blockedSinceMillis = OptionalLong.of(wait.blockedSinceMillis.orElse(nowMillis));
             if (nowMillis - wait.blockedSinceMillis.getAsLong() >= patienceMillis) {

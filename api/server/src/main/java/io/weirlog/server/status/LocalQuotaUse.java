@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Measures this broker's part of what capacity quotas limit. Thread-safe.
+/// Measures this broker's contribution to the usage of capacity quotas. Thread-safe.
 public final class LocalQuotaUse {
     /// In reports of connections it stands for the users without a limit of their own. No user can have this name.
     public static final String OTHER_USERS = "*";

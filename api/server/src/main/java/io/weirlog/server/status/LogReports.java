@@ -14,9 +14,9 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks single brokers how far their logs go. It also reaches those that are still starting.
+/// Queries individual brokers for their log end offsets, including brokers that are still starting.
 ///
-/// @param executor may be blocked
+/// @param executor runs blocking calls
 public record LogReports(NodeIdentity identity, NodeConnections connections, Executor executor) {
     private static final Logger LOG = LoggerFactory.getLogger(LogReports.class);
 

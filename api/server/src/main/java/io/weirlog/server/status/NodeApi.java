@@ -9,7 +9,7 @@ import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.tls.NodeTls;
 
-/// `weirlog.internal.v1.NodeService`: what every node says of itself.
+/// Implements `weirlog.internal.v1.NodeService`, through which every node describes itself.
 public final class NodeApi {
     private final NodeIdentity identity;
     private final NodeTls tls;

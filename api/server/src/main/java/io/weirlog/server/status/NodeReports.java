@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// level, and both matter while the nodes still differ.
 public final class NodeReports {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReports.class);
-    /// The only version that cannot be asked.
+    /// The only version that does not implement the call.
     private static final String FIRST = "0.1.0";
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
@@ -41,7 +41,7 @@ public final class NodeReports {
     private final NodeConnections connections;
     private final Executor executor;
 
-    /// @param executor may be blocked
+    /// @param executor runs blocking calls
     public NodeReports(
             NodeIdentity identity,
             NodeApi own,
@@ -55,7 +55,7 @@ public final class NodeReports {
         this.executor = executor;
     }
 
-    /// Of all brokers and controllers that answer, by their ids. Completes normally.
+    /// Returns the reports of all brokers and controllers that respond, by node id. The future never fails.
     public CompletableFuture<Map<BrokerId, NodeReport>> ask(MetadataImage image) {
         return ask(image, _ -> false);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Paces the repeated questions to other brokers, and ends them at a deadline. For one thread, which it blocks.
+/// Paces the polling of other brokers until a deadline. It blocks the caller and is not thread-safe.
 final class Polling {
     private static final long PAUSE_MILLIS_MAX = 400;
 
@@ -38,7 +38,7 @@ final class Polling {
                 .join();
     }
 
-    /// Waits before the next question, and returns whether to ask it.
+    /// Sleeps before the next poll, and returns whether polling should continue.
     boolean pause() {
         pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(pauseMillis, leftMillis())));

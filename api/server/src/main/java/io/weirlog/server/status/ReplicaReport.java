@@ -9,12 +9,12 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a broker says of its replica of one partition.
+/// A broker's report on its replica of one partition.
 ///
-/// @param outage empty if it serves what it should
+/// @param outage present if the replica has failed or is still opening
 /// @param directory the data directory that it is in
-/// @param lags of the other replicas, if it leads
-/// @param open the first transaction that is open in it, if it leads
+/// @param lags the followers' lags, if this replica leads
+/// @param open the partition's earliest open transaction, if this replica leads
 public record ReplicaReport(
         Optional<Outage> outage,
         Optional<String> directory,
@@ -23,20 +23,20 @@ public record ReplicaReport(
         Optional<RefusedAppends.Refusals> refused,
         Optional<SlowestAppends.Slowest> slowest,
         ReplicaDamage damage) {
-    /// Why it serves nothing.
+    /// The reason why a replica is offline.
     public record Outage(End end, String message) {}
 
-    /// What ends an outage.
+    /// The condition that ends an outage.
     public enum End {
-        /// Its log is open.
+        /// The log finishes opening.
         OPENING,
-        /// Its disk has room again.
+        /// The disk has free space again.
         ROOM,
-        /// Somebody has done something.
+        /// An operator intervenes.
         REPAIR
     }
 
-    /// @param appended when its producer did so last, by the producer's clock
+    /// @param appended the time of the producer's last append, by the producer's clock
     public record OpenTransaction(long producerId, long startOffset, Instant appended) {}
 
     public ReplicaReport {

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Builds the [ReplicaReport] of each of this broker's replicas.
 public final class ReplicaReporter {
-    /// For all partitions together: an owner that hangs must not keep the rest from being told.
+    /// The total wait for all partitions, so that a hanging shard does not block the reports of the others.
     private static final Duration OWNERS_WAIT_MAX = Duration.ofSeconds(1);
 
     private static final Duration SLOW_MIN = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ public final class ReplicaReporter {
     private final ReplicaManager partitions;
     private final Appends appends;
 
-    /// What became of the latest appends.
+    /// The recent refused and slow appends.
     public record Appends(RefusedAppends refused, SlowestAppends slowest) {}
 
     ReplicaReporter(TopicLookup topics, ReplicaManager partitions, Appends appends) {
@@ -49,8 +49,8 @@ public final class ReplicaReporter {
         this.appends = appends;
     }
 
-    /// Also of those that are out of service or damaged here, and of those whose appends are slow. May wait for the
-    /// partitions' owners, though not for long.
+    /// Reports on the wanted partitions, and on some that are offline or damaged here or have slow appends. May wait
+    /// briefly for the partitions' shards.
     Map<TopicPartition, ReplicaReport> of(Collection<TopicPartition> wanted) {
         var asked = new LinkedHashSet<>(wanted);
         asked.addAll(appends.slowest().slowerThan(SLOW_MIN, SLOW_MAX));
@@ -64,7 +64,7 @@ public final class ReplicaReporter {
         var reports = new HashMap<TopicPartition, ReplicaReport>();
         for (var id : asked) {
             var view = partitions.view(id);
-            // Where this broker has no replica, it may have refused appends all the same.
+            // A broker can refuse appends for a partition of which it has no replica.
             var refused = image.topic(id.topicId())
                     .map(TopicImage::name)
                     .flatMap(name ->

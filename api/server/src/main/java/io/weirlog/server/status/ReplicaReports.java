@@ -21,7 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// What brokers say of their replicas, as it is sent.
+/// Converts replica reports to and from protobuf.
 final class ReplicaReports {
     private ReplicaReports() {}
 

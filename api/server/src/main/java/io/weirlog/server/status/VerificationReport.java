@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Reports the losses that a broker has found in the store, and how long ago it has looked.
+/// Reports the losses that a broker has found in the store, and the age of its last verification.
 record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> partitions) {
     private static final int LOSSES_MAX = 3;
 

@@ -6,13 +6,13 @@ import io.weirlog.internal.v1.KeptTail;
 import java.util.List;
 import java.util.Map;
 
-/// What a broker's metrics show that alerts look at. 0 stands for what is not known.
+/// The values of the broker metrics that alerts use. 0 means unknown.
 ///
-/// @param liveBytes of the heap, after the last collection that looked at all of it
-/// @param uncleanableLogs are not compacted, since that failed
-/// @param refusedInputs what other brokers sent that makes no sense: how often since the start, by kind, of those that
-///     came lately
-/// @param lateDirectories whose disk counts as failed for now, with the longest wait lately in milliseconds
+/// @param liveBytes the heap in use after the last collection of the whole heap
+/// @param uncleanableLogs the number of logs that are no longer compacted because compaction failed
+/// @param refusedInputs the counts of invalid inputs from other brokers since startup, for the kinds seen recently
+/// @param lateDirectories the directories whose disk currently counts as failed, with the longest recent delay in
+///     milliseconds
 /// @param scrubAges the seconds since the scrubber last read each data directory whole
 public record Vitals(
         long openFiles,
@@ -42,7 +42,7 @@ public record Vitals(
             largestTopics = Map.copyOf(largestTopics);
         }
 
-        /// Whose records take most of the disk, the largest first.
+        /// Returns the topics that use the most space on the disk, largest first.
         public List<String> topics() {
             return largestTopics.entrySet().stream()
                     .sorted(Map.Entry.<String, Long>comparingByValue().reversed())

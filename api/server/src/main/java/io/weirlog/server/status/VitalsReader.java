@@ -19,14 +19,15 @@ import java.util.stream.Collectors;
 
 /// Reads [Vitals] from the meters that alerts use, so that an explanation shows the same numbers as the alert.
 public final class VitalsReader {
-    /// With more left than that, and for longer, nobody asks which topics are large.
+    /// The largest topics are computed only if the free fraction is below this, or the disk fills within `HOURS_MIN`
+    /// hours.
     private static final double ROOMY = 0.4;
 
     private static final double HOURS_MIN = 24;
     private static final String DISK_LATE = "weirlog.disk.late";
     private static final int TOPICS_MAX = 3;
     private static final int TAILS_MAX = 100;
-    /// Who looks for the cause of an alert comes within that time.
+    /// How long refused inputs are reported, which gives an operator time to investigate the alert.
     private static final Duration REFUSED_LATELY = Duration.ofHours(1);
 
     private final MeterRegistry registry;
@@ -126,7 +127,7 @@ public final class VitalsReader {
         return rooms;
     }
 
-    /// @param otherwise if there is no such meter here, or it has nothing to say
+    /// @param otherwise the result if the gauge is missing or its value is NaN
     private double value(String name, double otherwise, String... tags) {
         return registry.find(name).tags(tags).gauges().stream()
                 .mapToDouble(Gauge::value)

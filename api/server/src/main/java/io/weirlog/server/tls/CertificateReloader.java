@@ -82,7 +82,7 @@ final class CertificateReloader implements AutoCloseable {
     private void look() {
         switch (keys.reload()) {
             case TlsKeys.Reload.Unchanged() -> {
-                // As nearly always.
+                // There is nothing to reload.
             }
             case TlsKeys.Reload.Changed() -> {
                 changed.increment();

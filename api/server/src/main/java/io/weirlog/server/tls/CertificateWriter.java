@@ -123,13 +123,13 @@ final class CertificateWriter {
         boolean authority = request.use() == Use.AUTHORITY;
         extensions.add(critical(
                 BASIC_CONSTRAINTS,
-                // An authority that signs no further ones.
+                // A path length of 0: the authority may not sign intermediate authorities.
                 authority ? Der.sequence(Der.bool(true), Der.integer(new byte[] {0})) : Der.sequence()));
-        // keyCertSign and cRLSign; digitalSignature: bits 5 and 6; bit 0, from the left.
+        // An authority gets keyCertSign and cRLSign (bits 5 and 6 from the left); others get digitalSignature (bit 0).
         extensions.add(critical(KEY_USAGE, authority ? Der.bits(0b0000_0110, 1) : Der.bits(0b1000_0000, 7)));
         switch (request.use()) {
             case AUTHORITY -> {
-                // For everything that its certificates are for.
+                // No extended key usage, so the authority does not restrict the purposes of its certificates.
             }
             case NODE ->
                 extensions.add(extension(EXTENDED_KEY_USAGE, Der.sequence(Der.oid(SERVER_AUTH), Der.oid(CLIENT_AUTH))));
@@ -166,7 +166,7 @@ final class CertificateWriter {
         }
     }
 
-    /// RFC 5280, section 4.2.1.2, leaves open how it is made, as long as it is the same for the same key.
+    /// Derives a key identifier. RFC 5280, section 4.2.1.2, allows any method that always gives a key the same one.
     private static byte[] keyId(PublicKey key) {
         try {
             return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), 20);

@@ -88,7 +88,7 @@ final class Der {
         to.write((int) (number & 0x7f));
     }
 
-    /// In the form that RFC 5280 wants for its year.
+    /// Encodes a time as UTCTime before 2050 and as GeneralizedTime from then on, as RFC 5280 requires.
     static byte[] time(Instant instant) {
         boolean twoDigits = instant.atZone(ZoneOffset.UTC).getYear() < TWO_DIGIT_YEARS_END;
         var text = (twoDigits ? UTC_TIME : GENERALIZED_TIME).format(instant);

@@ -42,7 +42,7 @@ public final class DevelopmentCa {
         }
     }
 
-    /// @param validFrom when its certificates' time begins; a few minutes earlier, in fact
+    /// @param validFrom the start of the validity; certificates are backdated by a few minutes to allow for clock skew
     public record Validity(Instant validFrom, Duration length) {
         Instant begin() {
             return validFrom.minus(CLOCKS_DIFFER_MAX);

@@ -6,7 +6,7 @@ import java.net.SocketAddress;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/// What the HTTP port needs to use TLS.
+/// The TLS setup of the HTTP port.
 ///
 /// @param context accepts clients without a certificate, so that probes get through
 /// @param demandsCertificate whether the port must refuse all other requests of such clients

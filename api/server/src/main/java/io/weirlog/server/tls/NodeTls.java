@@ -33,10 +33,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a node's ports and its connections to other nodes need of TLS; nothing of it if that is off.
+/// Provides TLS for a node's ports and for its connections to other nodes, or plain text if TLS is off.
 ///
-/// On the ports for nodes, and towards other nodes, a certificate must also be marked as a node's: a client of the same
-/// authority is a stranger there. A transitional [TlsMode] checks TLS connections exactly as `on` does.
+/// On connections between nodes, a certificate must also be marked as a node's: a client certificate from the same
+/// authority is rejected. A transitional [TlsMode] checks TLS connections exactly as `on` does.
 public final class NodeTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
 
@@ -63,7 +63,7 @@ public final class NodeTls implements AutoCloseable {
             SslContext outgoingRaw,
             CertificateReloader watch) {}
 
-    /// How the node reaches itself, and by which name its certificate knows it.
+    /// The address at which the node connects to itself, and the host name in its certificate.
     public record Own(String address, String name) {}
 
     private NodeTls(RefusedConnections refusals, Optional<Active> active, MeterRegistry registry) {
@@ -77,7 +77,7 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    /// Nothing is secured.
+    /// Returns an instance with TLS disabled.
     public static NodeTls off(MeterRegistry meters) {
         return new NodeTls(new RefusedConnections(meters), Optional.empty(), meters);
     }
@@ -175,13 +175,13 @@ public final class NodeTls implements AutoCloseable {
                 keys, GrpcSslContexts.configure(builder, SslProvider.JDK).applicationProtocolConfig(alpn));
     }
 
-    /// For the port for clients.
+    /// Returns the server credentials of the gRPC client port.
     public ServerCredentials clientPort(ClientConnections connections, InboundRequestLimiter limiter) {
         return port(
                 ListenerNames.CLIENT, active.map(Active::clients), connections::tryEnter, limiter, Optional.empty());
     }
 
-    /// For the HTTP port; empty if TLS is off.
+    /// Returns the TLS setup of the HTTP port; empty if TLS is off.
     public Optional<HttpTls> httpPort() throws NodeStartException {
         if (active.isEmpty()) {
             return Optional.empty();
@@ -202,14 +202,14 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    /// For a port for clients that speak anything but gRPC.
+    /// Returns the TLS setup of a client port with a protocol other than gRPC.
     ///
     /// @param listener its name in the log and in metrics
     public ListenerTls listener(String listener) {
         return new ListenerTls(active.map(Active::otherClients), policy(listener));
     }
 
-    /// For the port for other nodes.
+    /// Returns the server credentials of the internal port.
     ///
     /// @param streams get the connections that do not speak HTTP/2
     public ServerCredentials internalPort(InboundRequestLimiter limiter, RawStreams streams) {
@@ -245,7 +245,7 @@ public final class NodeTls implements AutoCloseable {
                 new PortNegotiator(policy(name), context, raw, gate, limiter, streams));
     }
 
-    /// A connection to another node's port for nodes, or to this node's own.
+    /// Returns a channel builder for the internal port of any node, including this one.
     public NettyChannelBuilder channel(Endpoint node) {
         var builder = builder(node);
         if (active.isEmpty() || !mode.connectsWithTls()) {
@@ -253,7 +253,7 @@ public final class NodeTls implements AutoCloseable {
         }
         var own = active.get().own();
         if (node.host().equals(own.address())) {
-            // The certificate is for the name, by which others come too, and not for the loopback address.
+            // The certificate covers the name that other nodes use, not the loopback address.
             builder.overrideAuthority(new Endpoint(own.name(), node.port()).toString());
         }
         return builder.sslContext(active.get().outgoing());
@@ -278,7 +278,7 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    /// For the port of the metadata quorum.
+    /// Returns the TLS setup of the Raft port; empty if TLS is off.
     public Optional<QuorumTls> quorum() {
         return active.map(tls -> new QuorumTls(
                 tls.keys().keyManager(),

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Finds hosts whose names the system knows and gRPC refuses, such as Docker's with an underscore.
+/// Resolves host names that the system accepts but gRPC rejects, such as Docker names with an underscore.
 final class OddHostNames extends NameResolverProvider {
     private static final String SCHEME = "weirlog-host";
     private static final int PRIORITY = 5;

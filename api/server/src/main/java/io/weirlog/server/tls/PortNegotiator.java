@@ -52,7 +52,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private final InboundRequestLimiter limiter;
     private final Optional<RawStreams> streams;
 
-    /// Says which connections a port takes.
+    /// Decides which connections a port accepts.
     @FunctionalInterface
     interface Gate {
         Gate OPEN = _ -> new ClientConnections.Entry.Open(() -> {});
@@ -62,8 +62,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     /// @param tls empty if TLS is off
     /// @param streamsTls replaces `tls` if a handshake asks for `streams`; it may differ only in its engine
-    /// @param limiter bounds what comes in
-    /// @param streams what may come beside HTTP/2
+    /// @param limiter limits inbound requests
+    /// @param streams receives the connections that are not HTTP/2, if the port accepts any
     PortNegotiator(
             PortPolicy policy,
             Optional<SslContext> tls,
@@ -132,7 +132,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         }
     }
 
-    /// Lets the connection in if there is room, looks at the first byte, then steps aside.
+    /// Applies the connection limits, selects the protocol by the first byte, and then removes itself.
     private final class FirstByteHandler extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler connection;
         private final List<Object> missed = new ArrayList<>(1);
@@ -168,7 +168,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                 context.pipeline().addBefore(context.name(), null, ClientHello.aggregator());
             }
             if (streams.isPresent() || secure.isPresent()) {
-                // gRPC would begin to speak at once.
+                // Wait for the first byte before adding gRPC's handler, which would start writing at once.
                 Runnable close = () -> {
                     var _ = context.close();
                 };
@@ -193,7 +193,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             missed.forEach(context::fireUserEventTriggered);
         }
 
-        /// Among these is what starts gRPC's own negotiation.
+        /// Holds events back until gRPC's handler is added, because one of them starts gRPC's negotiation.
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (speaksHttp) {
@@ -204,7 +204,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         }
 
         private static void closeAfter(ChannelHandlerContext context, long millis) {
-            // From the pipeline's beginning: gRPC's own handler would wait for the other side to agree.
+            // Close from the head of the pipeline: gRPC's handler would wait for a graceful shutdown.
             Runnable close = () -> {
                 var first = context.pipeline().firstContext();
                 if (first != null) {
@@ -214,7 +214,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             var _ = context.channel().eventLoop().schedule(close, millis, TimeUnit.MILLISECONDS);
         }
 
-        /// Behind this handler gRPC has put that of TLS by the time that bytes come.
+        /// Watches the TLS handshake, if there is one. By now gRPC has added the TLS handler after this one.
         private void watchHandshake(ChannelHandlerContext context) {
             var secured = context.pipeline().get(SslHandler.class);
             if (secured != null) {
@@ -261,8 +261,8 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
         private void refuse(ChannelHandlerContext context) {
             refused = true;
-            // Written below the TLS handler. The connection stays for a moment: closed with bytes unread, it would be
-            // reset, and the answer lost.
+            // Reply in plain text and close after a delay. Closing with unread input would reset the connection and
+            // lose the reply.
             var _ = context.writeAndFlush(farewell());
             closeAfter(context, LINGER_MILLIS);
         }

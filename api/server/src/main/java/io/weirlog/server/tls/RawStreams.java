@@ -14,15 +14,15 @@ public final class RawStreams {
     private final byte firstByte;
     private volatile BiConsumer<Channel, Object> server;
 
-    /// @param firstByte neither that of HTTP nor that of TLS
+    /// @param firstByte the first byte of such connections; it must differ from those of HTTP and TLS
     /// @param early gets the connections that come before [#serve]
     public RawStreams(byte firstByte, BiConsumer<Channel, Object> early) {
         this.firstByte = firstByte;
         this.server = early;
     }
 
-    /// @param newServer gets each new connection from now on, on its thread and with no handler except that of
-    ///     TLS, and what has been read of it
+    /// @param newServer receives each new connection and the bytes already read from it. It runs on the connection's
+    ///     thread, after all handlers except the TLS handler have been removed.
     public void serve(BiConsumer<Channel, Object> newServer) {
         server = newServer;
     }

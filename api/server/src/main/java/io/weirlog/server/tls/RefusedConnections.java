@@ -20,8 +20,8 @@ final class RefusedConnections {
         this.meters = meters;
     }
 
-    /// @param port which of the node's: `client`, `kafka`, `internal`, `raft`
-    /// @param peer who, as far as that is known: an address without its port
+    /// @param port the port's name, such as `client`, `kafka`, `internal` or `raft`
+    /// @param peer identifies the peer, usually by its address without the port
     void tell(String port, String peer, TlsFailure failure) {
         var reason = failure.kind().name().toLowerCase(Locale.ROOT);
         meters.counter("weirlog.tls.refused.connections", "port", port, "reason", reason)

@@ -44,7 +44,7 @@ public final class MarkerWriter {
     private final Executor executor;
     private final ScheduledExecutorService timers;
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     /// @param timers for short tasks that do not block
     public MarkerWriter(MarkerLeaders leaders, Executor executor, ScheduledExecutorService timers) {
         this.leaders = leaders;
