@@ -14,15 +14,15 @@ import io.weirlog.wire.Framed;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Sends a consumer stream's client what was read for its cursors, in the form that it wants and within its credits. On
-/// the stream's sequential executor.
+/// Sends records to a Consume stream's client, in the requested form and within its credits. Runs on the stream's
+/// sequential executor.
 final class BatchSender {
     private final PartitionReader reader;
     private final Form form;
     private final ConsumeResponses responses;
     private final Credits credits = new Credits();
 
-    /// How the client wants what it is sent.
+    /// The format in which the client wants its records.
     ///
     /// @param seeksOnDamage whether the client reports damage by a seek; earlier reads need no validation
     record Form(boolean encoded, int batchBytesMax, boolean seeksOnDamage) {}
@@ -41,19 +41,19 @@ final class BatchSender {
         return credits.open();
     }
 
-    /// What the client may be sent in all.
+    /// Returns the remaining byte credit, or 0 if either credit is used up.
     int creditBytes() {
         return credits.open() ? credits.bytesMax() : 0;
     }
 
-    /// What the next message may have.
+    /// Returns the size limit of the next message.
     int batchBytesMax() {
         return Math.min(Math.min(form.batchBytesMax(), credits.bytesMax()), responses.bytesMax());
     }
 
-    /// Sends what was read here, and closes it.
+    /// Sends the result of a local read and closes its slice.
     ///
-    /// @return what keeps it from being sent
+    /// @return the problem that prevented sending, if any
     Optional<Problem> send(Cursor cursor, PartitionReadResult.Data found) {
         var slice = found.slice();
         var highWatermark = found.toldWatermark().value();
@@ -73,7 +73,7 @@ final class BatchSender {
             var batch = encoded(cursor, end, count, highWatermark, aborted);
             responses.send(
                     Framed.of(ConsumeResponse.newBuilder().setBatch(batch).build(), new SlicePayload(slice)));
-            // What the reader has had so far must still be in the log at the next read (KIP-320).
+            // Remember the last epoch, so that the next read detects truncation (KIP-320).
             sent(cursor, end, count, bytes, reader.epochBefore(cursor.id, end));
             return Optional.empty();
         }
@@ -87,9 +87,10 @@ final class BatchSender {
         }
     }
 
-    /// Sends what another broker has sent, or a part of it: the cursor's position tells. The batches stay the caller's.
+    /// Sends all or part of the batches from another broker. The cursor's position shows how much was sent. The caller
+    /// keeps ownership of the batches.
     ///
-    /// @return what keeps it from being sent
+    /// @return the problem that prevented sending, if any
     Optional<Problem> send(Cursor cursor, RemoteReading.Arrival.Batches arrived) {
         var batches = arrived.batches();
         var end = arrived.nextOffset();
@@ -107,13 +108,13 @@ final class BatchSender {
     }
 
     /// @param end one past the last offset of what was decoded
-    /// @param epoch of its last record, if that is known
+    /// @param epoch the leader epoch of the last record, if known
     private Optional<Problem> send(
             Cursor cursor, PartitionReader.Decoded decoded, long end, long highWatermark, OptionalInt epoch) {
         return switch (decoded) {
             case PartitionReader.Decoded.Failed(var problem) -> Optional.of(problem);
             case PartitionReader.Decoded.Records(var records, var whole) -> {
-                // Of what was read to its end, offsets without records count, too.
+                // If all batches were decoded, also skip the trailing offsets that have no records.
                 var next = whole ? end : records.getLast().getOffset() + 1;
                 var list =
                         ConsumedRecordList.newBuilder().addAllRecords(records).build();
@@ -125,7 +126,7 @@ final class BatchSender {
         };
     }
 
-    /// For the records of the next message.
+    /// Returns the record and byte limits of the next message.
     private RecordCodec.Room room() {
         return new RecordCodec.Room(credits.recordsMax(), batchBytesMax());
     }
@@ -158,7 +159,7 @@ final class BatchSender {
         credits.take(records, bytes);
     }
 
-    /// Tells the client once that it has everything.
+    /// Notifies the client once that it has reached the end of the partition.
     void announceEnd(Cursor cursor) {
         if (!cursor.endAnnounced) {
             cursor.endAnnounced = true;

@@ -17,24 +17,24 @@ import java.util.concurrent.TimeUnit;
 /// only the returned records are kept.
 final class BatchUnpacker {
     private static final int SMALL_BYTES = 1 << 20;
-    /// What takes no more than so many times its size is common, and waits for nobody.
+    /// Compression ratios up to this value are common. Such batches need no permit unless they are very large.
     private static final int COMMON_RATIO = 16;
 
-    /// The reader's stream stands still meanwhile, and has to give signs of life.
+    /// The wait for a permit is limited because it blocks the reader's stream, which must send heartbeats.
     private static final long WAIT_SECONDS_MAX = 5;
 
     private final int bytesMax;
     private final Semaphore large;
 
-    /// @param bytesMax what the records of one batch may take
+    /// @param bytesMax the maximum decompressed size of one batch
     BatchUnpacker(int bytesMax) {
         this.bytesMax = bytesMax;
-        // While it grows, the memory of a batch is there twice.
+        // A batch needs twice its memory while its buffer grows.
         var parts = Runtime.getRuntime().maxMemory() / 4 / (2L * bytesMax);
         this.large = new Semaphore(Math.clamp(parts, 1, 64), true);
     }
 
-    /// As [RecordCodec#decode]; empty if others have taken the memory for too long.
+    /// Decodes like [RecordCodec#decode]. Returns empty if no memory became available in time.
     Optional<RecordCodec.Decoded> decode(
             ByteBuffer batches, AbortedBatches aborted, long firstOffset, long endOffset, RecordCodec.Room room)
             throws MalformedBatchException {
@@ -74,7 +74,7 @@ final class BatchUnpacker {
         }
     }
 
-    /// One that does not hold on to the memory of its batch.
+    /// Returns a copy that does not retain the batch's buffer.
     private static ConsumedRecord copy(ConsumedRecord record) {
         var copy = record.toBuilder();
         if (record.hasKey()) {

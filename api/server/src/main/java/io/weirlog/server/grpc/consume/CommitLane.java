@@ -17,16 +17,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The commits of one stream, in the order in which the client made them. One request at a time is under way: two at
-/// once could change places on their way, and the earlier of them be tried again after the later had succeeded, which
-/// would take the group back. What comes meanwhile waits, and goes together as far as it can: commits of one member in
-/// one epoch for different partitions. The epoch says since when the member owns what it commits, so none gets that of
-/// another. Thread-safe.
+/// Sends one stream's offset commits in the client's order. Only one request is in flight: otherwise an earlier commit
+/// could be retried after a later one and rewind the group. Commits that arrive meanwhile are queued, and merged if
+/// they have the same member and epoch and different partitions. Different epochs are never merged, because the epoch
+/// shows since when the member owns the partitions. Thread-safe.
 final class CommitLane {
-    /// A client that has not waited for the answers of so many waits for some now.
+    /// Further commits are refused while this many are queued.
     static final int WAITING_MAX = 1_000;
 
-    /// What is left at least for a commit that has waited long.
+    /// The minimum call timeout, for a commit that has spent its time in the queue.
     static final long CALL_MILLIS_MIN = 50;
 
     private final Coordinator coordinator;
@@ -37,7 +36,7 @@ final class CommitLane {
     /// The answer to the newest commit.
     private CompletableFuture<?> newest = CompletableFuture.completedFuture(null);
 
-    /// The group's, wherever it is.
+    /// The group's coordinator, on this broker or another.
     @FunctionalInterface
     interface Coordinator {
         /// Answers with a result for each offset, in their order.
@@ -56,7 +55,7 @@ final class CommitLane {
         this.nanoClock = nanoClock;
     }
 
-    /// Commits after all that came before; in several requests what is too much for one.
+    /// Queues a commit behind all earlier ones. Splits it if it has too many offsets for one request.
     ///
     /// @return empty if too many wait already
     synchronized Optional<CompletableFuture<CommitOffsetsResponse>> commit(CommitOffsetsRequest request) {
@@ -88,7 +87,7 @@ final class CommitLane {
                         .toList();
     }
 
-    /// All results, in the order of the parts; fails if one of them does.
+    /// Merges the results of the parts in order. Fails if any part fails.
     private static CompletableFuture<CommitOffsetsResponse> answer(List<Waiting> parts) {
         if (parts.size() == 1) {
             return parts.getFirst().answer;
@@ -102,7 +101,7 @@ final class CommitLane {
                 });
     }
 
-    /// Completes when everything so far is answered, well or not.
+    /// Completes when all commits so far have succeeded or failed.
     synchronized CompletableFuture<Void> settled() {
         return newest.handle((_, _) -> null);
     }
@@ -147,7 +146,7 @@ final class CommitLane {
         }
     }
 
-    /// The first that waits, and those behind it that fit into one request with it.
+    /// Dequeues the first commit and the following ones that can share its request.
     private List<Waiting> takeTogether() {
         List<Waiting> together = new ArrayList<>();
         Set<Partition> partitions = new HashSet<>();

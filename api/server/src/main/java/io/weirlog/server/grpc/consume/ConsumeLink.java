@@ -32,42 +32,42 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One Consume stream to another broker, for all of a client's stream's partitions that it leads.
+/// A Consume stream to another broker. It reads the partitions that this leader has for one client stream.
 ///
-/// The partitions are assigned and taken back one by one; whatever sends a reading elsewhere (a seek, a pause, another
-/// leader) takes it back, and what was under way of it is thrown away. Its credit is a window of bytes: what the leader
-/// has sent and the client has not taken yet lies here, and no more is asked for than the client may have.
+/// Partitions are assigned and unassigned individually. A seek, a pause or a leader change unassigns the partition and
+/// discards its in-flight data. The link's credit is a window of bytes: data from the leader is buffered here until the
+/// client takes it, and the link never requests more than the client's credit.
 ///
-/// Used on the client stream's sequential executor only; what the leader sends is brought there.
+/// Used only on the client stream's sequential executor, to which the leader's messages are handed.
 final class ConsumeLink {
-    /// What may lie here of one leader's, in bytes; one batch may go beyond.
+    /// The maximum number of bytes buffered for one link. One batch may exceed it.
     static final int WINDOW_BYTES = 1 << 20;
 
     private static final int BATCH_BYTES_MAX = WINDOW_BYTES / 4;
-    /// A stream takes 10,000, and those that have left may count there for a while.
+    /// Half of a stream's limit of 10,000, because the leader may count unassigned partitions for a while.
     static final int READINGS_MAX = 5_000;
-    /// So many records are no bound: bytes are.
+    /// A practically unlimited record credit, so that only bytes limit the leader.
     private static final long RECORDS = Credits.MAX / 2;
-    /// A leader says something every few seconds.
+    /// A healthy leader sends a message every few seconds.
     private static final long SILENCE_NANOS_MAX = 15_000_000_000L;
 
     private final RemoteSources.Dependencies dependencies;
     private final RemoteSources sources;
     private final BrokerId leader;
-    /// Not told to the leader yet.
+    /// Readings that have not been sent to the leader yet.
     private final List<RemoteReading> joining = new ArrayList<>();
-    /// Told to the leader, which has not said yet what it calls them: one list for each message.
+    /// Readings that await their assignment numbers from the leader, in one list per request.
     private final ArrayDeque<List<RemoteReading>> expected = new ArrayDeque<>();
     private final Map<Integer, RemoteReading> assigned = new HashMap<>();
     private final List<Integer> leaving = new ArrayList<>();
     private @Nullable ClientCallStreamObserver<ConsumeRequest> requests;
-    /// Readings that count against what the stream takes.
+    /// The number of readings that count against the link's limit.
     private int taken;
     private boolean entered;
     private boolean ended;
     /// Bytes that the leader may still send.
     private long outstandingBytes;
-    /// Bytes that it has sent and that are not delivered.
+    /// Bytes received from the leader but not yet delivered to the client.
     private long heldBytes;
 
     private long heardNanos = System.nanoTime();
@@ -107,7 +107,7 @@ final class ConsumeLink {
         heldBytes -= bytes;
     }
 
-    /// Those that are read here, or will be.
+    /// Returns the active and pending readings.
     List<RemoteReading> readings() {
         List<RemoteReading> readings = new ArrayList<>(joining);
         expected.forEach(readings::addAll);
@@ -120,14 +120,14 @@ final class ConsumeLink {
         return requests != null && System.nanoTime() - heardNanos > SILENCE_NANOS_MAX;
     }
 
-    /// Tells the leader what has changed.
+    /// Sends pending assignments, unassignments and credit to the leader.
     ///
-    /// @param bytesWanted what the client may be sent now
+    /// @param bytesWanted how many bytes the client may be sent now
     void flush(long bytesWanted) {
         if (ended) {
             return;
         }
-        // Small change is not worth a message, unless the leader has nothing left.
+        // Skip a small grant unless the leader has run out of credit.
         var room = Math.min(WINDOW_BYTES, bytesWanted) - outstandingBytes - heldBytes;
         var grant = outstandingBytes <= 0 || room >= BATCH_BYTES_MAX ? Math.max(0, room) : 0;
         if (!joining.isEmpty()) {
@@ -295,7 +295,7 @@ final class ConsumeLink {
         sources.lost(this, lost, problem);
     }
 
-    /// Calls the stream off; its partitions are read elsewhere.
+    /// Cancels the stream. Its partitions are then routed again.
     void stop(String why) {
         if (requests != null && !ended) {
             requests.cancel(why, null);

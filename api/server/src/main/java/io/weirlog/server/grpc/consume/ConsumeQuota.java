@@ -39,7 +39,7 @@ public final class ConsumeQuota implements AutoCloseable {
         return !turn.granted().isDone();
     }
 
-    /// Returns the most that one batch should have.
+    /// Returns the batch size limit that follows from the quota.
     public long bytesMax() {
         return origin.atOnce(QuotaKey.BYTES_READ_PER_SECOND);
     }

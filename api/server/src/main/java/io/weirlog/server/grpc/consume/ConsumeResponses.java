@@ -13,8 +13,8 @@ import io.weirlog.v1.Throttled;
 import io.weirlog.wire.Framed;
 import java.time.Duration;
 
-/// What a consumer stream sends its client. Counts records for the client's quota, and what the client leaves unread,
-/// and takes its next requests as long as it reads. On the stream's sequential executor.
+/// Sends a Consume stream's responses. Charges batches to the client's quota, tracks unread bytes, and accepts further
+/// requests as long as the client reads. Runs on the stream's sequential executor.
 final class ConsumeResponses {
     private static final int BURST_MESSAGES_MAX = 100;
 
@@ -25,7 +25,7 @@ final class ConsumeResponses {
     private boolean ended;
     private boolean sentSinceHeartbeat;
 
-    /// @param goOn called when a client beyond its quota may have more
+    /// @param goOn called when a throttled client may receive records again
     ConsumeResponses(ServerCallStreamObserver<Framed<ConsumeResponse>> observer, UnreadAnswers unread, Runnable goOn) {
         this.observer = observer;
         this.unread = unread;
@@ -43,7 +43,7 @@ final class ConsumeResponses {
         send(Framed.of(response));
     }
 
-    /// Sends and gives the payload back, whatever happens.
+    /// Sends the response and always releases its payload.
     void send(Framed<ConsumeResponse> response) {
         if (ended) {
             response.close();
@@ -78,7 +78,7 @@ final class ConsumeResponses {
                 .build());
     }
 
-    /// A sign of life, if there was no other since the last time.
+    /// Sends a heartbeat if nothing else was sent since the last call.
     void heartbeat() {
         if (!sentSinceHeartbeat) {
             send(ConsumeResponse.newBuilder()
@@ -93,7 +93,7 @@ final class ConsumeResponses {
         flowControl.next();
     }
 
-    /// The client may have read something.
+    /// Updates flow control and releases the unread bytes if the transport is ready again.
     void lookAgain() {
         flowControl.lookAgain();
         if (observer.isReady()) {
@@ -112,7 +112,7 @@ final class ConsumeResponses {
         return isReady() || (unread.allowBurst() && flowControl.unreadAnswers() < BURST_MESSAGES_MAX);
     }
 
-    /// Whether the client has to wait, since it is beyond its quota. Heartbeats and answers still come.
+    /// Returns whether the client is throttled by its quota. Heartbeats and replies are still sent.
     boolean isHeld() {
         return quota.isHeld();
     }
@@ -127,17 +127,17 @@ final class ConsumeResponses {
         quota.endTurn();
     }
 
-    /// The most that the next message should have, for the client's quota.
+    /// Returns the size limit that the client's quota sets for the next message.
     int bytesMax() {
         return (int) Math.min(Integer.MAX_VALUE, quota.bytesMax());
     }
 
-    /// Whether there is memory for what clients do not read.
+    /// Returns whether the memory for unread responses has room.
     boolean haveRoom() {
         return unread.haveRoom();
     }
 
-    /// Whether the client keeps others from being sent something.
+    /// Returns whether the client has left responses unread for too long, and the memory for them is full.
     boolean areInTheWay() {
         return unread.areInTheWay();
     }
@@ -147,7 +147,7 @@ final class ConsumeResponses {
         unread.discard(problem);
     }
 
-    /// Nothing is sent any more but how the call ends.
+    /// Stops sending messages. Only the call's final status may follow.
     void end() {
         ended = true;
         quota.close();

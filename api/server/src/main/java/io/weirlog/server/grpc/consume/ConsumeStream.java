@@ -32,17 +32,16 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One Consume stream: the conversation with its client. What is sent from the partitions is [Delivery]'s part.
+/// Handles the protocol of one Consume stream. [Delivery] sends the partitions' records.
 ///
 /// Everything happens on one sequential executor: requests, wake-ups from partitions, and the transport's readiness.
 final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams.OpenStream {
-    /// A member of a group has so long to commit and go when the node stops, or less if the node itself has.
+    /// How long a group member has to commit and leave at shutdown, unless the node's grace period is shorter.
     private static final java.time.Duration MEMBER_GRACE_MAX = java.time.Duration.ofSeconds(3);
 
     private static final long ROOM_COMES_MILLIS = 100;
 
-    /// Assignments that one request names. Each that the stream does not have costs an answer, far larger than
-    /// itself.
+    /// The maximum number of assignments in one request. Each unknown assignment causes a much larger error response.
     static final int NAMED_MAX = 100_000;
 
     private final NodeFacts facts;
@@ -58,9 +57,9 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     private final AtomicBoolean pumpQueued = new AtomicBoolean();
     private @Nullable ConsumeInitial initial;
     private @Nullable Delivery delivery;
-    /// Of a stream that subscribes with a group.
+    /// Set if the stream subscribes with a group.
     private @Nullable GroupMembership membership;
-    /// Of one that does not.
+    /// Set if the stream names its partitions explicitly.
     private @Nullable ExplicitReading explicit;
     private String rack = "";
     private boolean ended;
@@ -70,13 +69,13 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
     private CompletableFuture<?> left = CompletableFuture.completedFuture(null);
     private Future<?> graceEnds = CompletableFuture.completedFuture(null);
     private Future<?> roomComes = CompletableFuture.completedFuture(null);
-    /// Whether it will look for room again by itself.
+    /// Whether a check for free response memory is scheduled.
     private boolean comesBack;
     private boolean initialSent;
 
-    /// @param unread what the client leaves unread of what it is sent
-    /// @param remote the means to read what other brokers lead; empty: it is not read
-    /// @param groups the way to the groups' coordinators; empty: streams of groups are refused
+    /// @param unread tracks the responses that the client has not read
+    /// @param remote used to read partitions that other brokers lead; empty disables such reads
+    /// @param groups reaches the group coordinators; if empty, group subscriptions are refused
     ConsumeStream(
             NodeFacts facts,
             OpenStreams openStreams,
@@ -157,7 +156,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    /// What is being revoked stays as it is.
+    /// Resumes an assignment unless it is being revoked.
     private void resume(Delivery active, int assignment) {
         if (membership == null || !membership.isRevoking(assignment)) {
             active.resume(assignment);
@@ -201,7 +200,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         });
     }
 
-    /// Partitions come when the group's coordinator gives it some.
+    /// Joins the group. The stream has no partitions until the coordinator assigns some.
     private void join(ConsumeInitial request, Optional<RemoteSources.Dependencies> asks, GroupPort port) {
         var active = deliver(request, asks);
         active.grant(request.getCredit()).ifPresent(this::fail);
@@ -247,7 +246,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    /// Any thread: there may be something to send.
+    /// Schedules a delivery pass. May be called on any thread.
     void wake() {
         if (pumpQueued.compareAndSet(false, true)) {
             sequential.execute(this::pump);
@@ -265,7 +264,8 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    /// Where only room for what is unread is missing: nobody tells when others have read.
+    /// Schedules a retry if only the memory for unread responses is lacking. No event signals that other clients have
+    /// freed it.
     void comeBackForRoom() {
         if (!comesBack && waitsForRoom()) {
             comesBack = true;
@@ -278,7 +278,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    /// Any thread: a partition has more to read, or another role.
+    /// Called on any thread when a partition has more records or its role has changed.
     void onWatermark(Cursor cursor) {
         sequential.execute(() -> {
             if (!ended && delivery != null) {
@@ -295,13 +295,13 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         return !ended && !draining && !held && !responses.isHeld() && responses.acceptsRecords();
     }
 
-    /// It has more to send, and only room for what is unread can have kept it from that: others have been sent so
-    /// much that they do not read. There may be room again already.
+    /// Returns whether the stream has more to send and only the memory for unread responses can have stopped it. Other
+    /// clients may have freed that memory already.
     private boolean waitsForRoom() {
         return maySend() && delivery != null && delivery.hasMore();
     }
 
-    /// Sends no records for as long as `now`.
+    /// Suspends the delivery of records if `now` is true, and resumes it otherwise.
     void hold(boolean now) {
         if (held != now) {
             held = now;
@@ -329,7 +329,8 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    /// A node that stops waits for its open streams: so for what the groups still have to be told.
+    /// Runs the action after the member has left its group. A stopping node waits for open streams, and thereby for
+    /// their leave requests.
     private void onceLeft(Runnable action) {
         var _ = left.whenComplete((_, _) -> sequential.execute(action));
     }
@@ -348,7 +349,8 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    /// A client that does not read has no use for more to read.
+    /// Sends the periodic messages, unless the client has stopped reading. Fails a client that holds scarce response
+    /// memory for too long.
     @Override
     public void heartbeat() {
         sequential.execute(() -> {
@@ -373,7 +375,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         });
     }
 
-    /// Records are sent no more; a member's commits are still taken until it goes.
+    /// Stops sending records. A group member may still commit during the grace period.
     @Override
     public void drain(java.time.Duration grace) {
         sequential.execute(() -> {
@@ -395,14 +397,14 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         sequential.execute(this::end);
     }
 
-    /// The client has nothing more to say, not even credit: what it has granted so far is not sent any more.
+    /// Handles the client's half-close. No more records are sent, even if credit remains.
     @Override
     public void onCompleted() {
         sequential.execute(() -> {
             if (ended) {
                 return;
             }
-            // What became of its commits is still told.
+            // The results of pending commits are still sent.
             draining = true;
             var finished = membership == null ? left : membership.finish();
             var _ = finished.whenComplete((_, _) -> execute(() -> {

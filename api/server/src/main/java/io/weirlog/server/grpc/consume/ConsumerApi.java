@@ -59,8 +59,8 @@ public final class ConsumerApi implements AutoCloseable {
     private final ScheduledExecutorService timers = Timers.named("weirlog-fetch-timer");
 
     /// @param executor where reads happen: they may wait for a disk
-    /// @param relay the way to other leaders; empty where other brokers call: what they ask for goes no further
-    /// @param unreadMemory what all clients may leave unread of what they are sent
+    /// @param relay forwards to other leaders; empty in the service that other brokers call, which never forwards
+    /// @param unreadMemory limits the unread responses of all clients
     public ConsumerApi(
             NodeFacts facts,
             OpenStreams openStreams,
@@ -85,7 +85,7 @@ public final class ConsumerApi implements AutoCloseable {
         this.methods = methods;
     }
 
-    /// @param groups the way to the groups' coordinators; empty where other brokers call
+    /// @param groups reaches the group coordinators; empty in the service that other brokers call
     public ServerServiceDefinition definition(Optional<GroupPort> groups) {
         return new ServiceBuilder(ConsumerServiceGrpc.getServiceDescriptor())
                 .add(methods.fetch(), ServerCalls.asyncUnaryCall(this::fetch))
@@ -94,8 +94,8 @@ public final class ConsumerApi implements AutoCloseable {
                 .build();
     }
 
-    /// Looks up offsets at whichever brokers lead the partitions; one for each query, in their order. Never fails:
-    /// what went wrong is in the offsets.
+    /// Looks up offsets at the partitions' leaders and returns one entry per query, in order. The future never fails:
+    /// errors are reported in the entries.
     public CompletableFuture<List<ListedOffset>> offsets(ListOffsetsRequest request) {
         return offsets.list(request);
     }
@@ -124,7 +124,7 @@ public final class ConsumerApi implements AutoCloseable {
                 groups);
     }
 
-    /// What other brokers are sent is for many clients, which have their shares there.
+    /// Responses to other brokers are charged to no client, because the forwarding broker enforces the clients' shares.
     private UnreadAnswers unread() {
         return new UnreadAnswers(
                 unreadMemory, relay.map(_ -> RequestOrigin.current().client()));

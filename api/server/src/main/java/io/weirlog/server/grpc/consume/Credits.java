@@ -7,9 +7,9 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
 
-/// What a consumer lets the broker send: records and bytes, counted down by what is sent.
+/// Tracks how many more records and bytes a consumer allows the broker to send.
 final class Credits {
-    /// More than anyone can use; a sum beyond it is a mistake of the client.
+    /// The maximum credit. No client can use this much, so a larger total is a client error.
     static final long MAX = 1L << 50;
 
     private long records;
@@ -33,7 +33,7 @@ final class Credits {
         bytes -= sentBytes;
     }
 
-    /// Adds what the client grants; refuses what makes no sense and then adds nothing.
+    /// Adds the client's grant. Returns a problem and adds nothing if the grant is negative or too large.
     Optional<Problem> grant(Credit credit) {
         if (credit.getRecords() < 0 || credit.getBytes() < 0) {
             return Optional.of(problem("a credit is negative"));

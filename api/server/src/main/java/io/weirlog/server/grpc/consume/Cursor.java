@@ -7,24 +7,24 @@ import io.weirlog.v1.StartPosition;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/// One partition of a consumer stream: where it reads, and why it does not if it does not.
+/// The read position and delivery state of one partition in a Consume stream.
 final class Cursor {
     final int assignment;
     final String topic;
     final TopicPartition id;
-    /// Whether the reader takes it from a follower, too.
+    /// Whether the client accepts reads from a follower.
     final boolean fromFollower;
     final IsolationLevel isolation;
     /// The offset to read next.
     long position;
-    /// As the last batch that was sent told it.
+    /// The high watermark reported with the last batch sent.
     long highWatermark;
-    /// Of the record before `position`, as far as it is known.
+    /// The leader epoch of the record before `position`, if known.
     OptionalInt lastEpoch;
-    /// Where to begin, as long as that could not be found: then `position` means nothing yet.
+    /// The requested start until it is resolved to an offset. While it is set, `position` is not valid.
     @Nullable
     StartPosition unresolvedStart;
-    /// How often its start was looked up elsewhere: the latest lookup counts.
+    /// Numbers the start lookups and asynchronous reads. Only the result of the latest one is used.
     int lookups;
     /// The last Seek that was done; 0 for none.
     long seekId;
@@ -32,23 +32,23 @@ final class Cursor {
     boolean sought;
 
     boolean paused;
-    /// It met a problem, told to the client: a seek or a resume starts it again.
+    /// Whether a problem, reported to the client, has stopped the cursor. A seek or a resume restarts it.
     boolean halted;
     /// Everything up to the watermark is sent, and the client has been told so.
     boolean endAnnounced;
-    /// It stands in the delivery's queue.
+    /// Whether the cursor is in the delivery's ready queue.
     boolean queued;
-    /// Its start is being looked up, or nobody leads the partition: it is tried again by itself.
+    /// Whether the cursor waits for a lookup, a read or a leader. It continues without action by the client.
     boolean resting;
-    /// It is not the stream's any more.
+    /// Whether the cursor was removed from the stream.
     boolean removed;
     /// This broker's own replica could not serve the reader, though it follows in sync.
     boolean notFromHere;
     /// A read here has been validated since its start or its last seek.
     boolean validated;
-    /// Woken when there is more than was sent.
+    /// Wakes the cursor when more records become readable.
     ReplicaManager.@Nullable Watch watch;
-    /// Another broker, which leads the partition, sends it.
+    /// Set while the partition is read from its leader on another broker.
     @Nullable
     RemoteReading remote;
 
@@ -90,7 +90,7 @@ final class Cursor {
         }
     }
 
-    /// Lets go of where it was read from: the next read looks anew.
+    /// Detaches the cursor from its source, so that the next read is routed again.
     void release() {
         unwatch();
         if (remote != null) {

@@ -16,8 +16,8 @@ final class CursorTurn {
     private final RemoteSources.Listener listener;
     private final Optional<RemoteSources> remote;
 
-    /// @param listener told of cursors that cannot go on
-    /// @param remote what reads partitions that other brokers lead; empty: they are not read
+    /// @param listener notified of cursors that must halt
+    /// @param remote reads partitions that other brokers lead; empty disables such reads
     CursorTurn(
             PartitionReader reader,
             Subscriptions subscriptions,
@@ -33,7 +33,7 @@ final class CursorTurn {
         this.remote = remote;
     }
 
-    /// @param cursor with a position
+    /// @param cursor must have a resolved position
     void take(Cursor cursor) {
         var reading = cursor.remote;
         if (reading != null) {
@@ -108,7 +108,7 @@ final class CursorTurn {
             }
             case RemoteReading.Arrival.Trouble(var problem) -> {
                 cursor.release();
-                // The topic is there: only the leader has not heard of it.
+                // The topic exists, but the leader's metadata does not have it yet.
                 if (problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC) {
                     remote.orElseThrow().rest(cursor);
                 } else {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends what a consumer stream's partitions have, within its credits and in turn between them. Partitions come and go
-/// while the stream lives.
+/// Sends the records of a Consume stream's partitions round-robin, within the client's credits. Partitions can be added
+/// and removed while the stream is open.
 ///
 /// A partition is in one of these states:
 /// ```
@@ -50,7 +50,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private final Map<Integer, Cursor> cursors = new HashMap<>();
     private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
 
-    /// @param remote what reads partitions that other brokers lead; empty: they are not read
+    /// @param remote used to read partitions that other brokers lead; empty disables such reads
     Delivery(
             PartitionReader reader,
             Subscriptions subscriptions,
@@ -67,7 +67,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         this.turn = new CursorTurn(reader, subscriptions, sender, stream, this, this.remote);
     }
 
-    /// Begins to read these, too.
+    /// Adds cursors and queues them for reading.
     void add(Collection<Cursor> added) {
         for (var cursor : added) {
             cursors.put(cursor.assignment, cursor);
@@ -75,7 +75,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         }
     }
 
-    /// Reads it no more.
+    /// Stops reading an assignment and drops its cursor.
     void remove(int assignment) {
         var cursor = find(assignment);
         if (cursor != null) {
@@ -89,8 +89,8 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         return cursors.size();
     }
 
-    /// How far the partition's log has come at least, as batches that were sent tell; 0 if there were none. Where
-    /// the client reads says nothing: it may have moved there by itself.
+    /// Returns a lower bound of the log's end: the high watermark of the last batch sent, or 0 if none was sent. The
+    /// cursor's position is no such bound, because the client can set it.
     long reached(int assignment) {
         var cursor = cursors.get(assignment);
         return cursor == null ? 0 : cursor.highWatermark;
@@ -212,13 +212,13 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
             }
         }
         responses.endTurn();
-        // What comes from other leaders meanwhile would lie here until the client may have it.
+        // Request nothing from other leaders while the client is throttled: the data would only be buffered here.
         var wanted = responses.isHeld() ? 0 : sender.creditBytes();
         remote.ifPresent(sources -> sources.flush(wanted));
         stream.comeBackForRoom();
     }
 
-    /// A fault costs its own partition only, and the reader hears of it.
+    /// Delivers from one cursor. An exception halts only that partition and is reported to the client.
     private void deliverOrHalt(Cursor cursor) {
         try {
             deliver(cursor);
@@ -241,7 +241,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         }
     }
 
-    /// Tells of partitions that can be read in this rack.
+    /// Sends the client the preferred replicas in its rack.
     void offerPreferred(String rack) {
         cursors.values().stream()
                 .filter(cursor -> !cursor.paused && !cursor.halted && cursor.unresolvedStart == null)
@@ -254,7 +254,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
                                 .build())));
     }
 
-    /// Tells the reader of which partitions it has not been sent everything.
+    /// Sends the client the lag of each partition in which it is behind.
     void tellLag(long nowMillis) {
         var lag = Lag.newBuilder();
         cursors.values().forEach(cursor -> reader.lag(cursor, nowMillis).ifPresent(lag::addPartitions));
@@ -263,8 +263,8 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         }
     }
 
-    /// The cursor may have more: the watermark has passed its position, its partition's role has changed, its
-    /// leader has sent something.
+    /// Queues the cursor again after the watermark passed its position, the partition's role changed, or a remote
+    /// leader sent a message.
     @Override
     public void awaken(Cursor cursor) {
         cursor.unwatch();

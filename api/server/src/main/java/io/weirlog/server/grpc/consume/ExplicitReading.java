@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Begins to read on a stream the partitions that its client names. On the stream's sequential executor.
+/// Starts reading the partitions that a stream's client names explicitly. Runs on the stream's sequential executor.
 final class ExplicitReading {
     private final ConsumeStream stream;
     private final Subscriptions subscriptions;
@@ -24,7 +24,7 @@ final class ExplicitReading {
         this.mayAsk = mayAsk;
     }
 
-    /// Whether it is being looked up where partitions begin: the client's next request has to wait.
+    /// Returns whether a topic or start lookup is in progress. The client's next request must wait for it.
     boolean isWaiting() {
         return waiting;
     }
@@ -35,7 +35,7 @@ final class ExplicitReading {
         await(subscriptions.onceKnown(partitions), _ -> begin(subscriptions.resolve(initial), next));
     }
 
-    /// Reads these, too.
+    /// Adds partitions to the running stream.
     void assign(List<ExplicitPartition> partitions, Delivery delivery) {
         await(
                 subscriptions.onceKnown(partitions),
@@ -63,7 +63,7 @@ final class ExplicitReading {
         begun.problems().forEach(problem -> responses.sendProblem(problem.getAssignment(), problem.getProblem()));
     }
 
-    /// Goes on once that is there; until then no other request is handled.
+    /// Runs `next` when the future completes. No other request is handled until then.
     private <T> void await(CompletableFuture<T> coming, Consumer<T> next) {
         if (coming.isDone()) {
             next.accept(coming.join());

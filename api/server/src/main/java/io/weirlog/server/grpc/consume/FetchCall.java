@@ -16,7 +16,8 @@ final class FetchCall extends DelayedFetch<FetchedEntry> {
     private final Optional<Runnable> elsewhere;
     private final boolean waitsOnlyForArchive;
 
-    /// @param elsewhere takes the call over if other brokers turn out to lead the partitions; empty: the client is told
+    /// @param elsewhere takes over if other brokers turn out to lead the partitions; if empty, the client gets the
+    ///     error
     /// @param isFromClient a forwarding broker waits for the archive itself, because other leaders may have records
     FetchCall(
             ReplicaManager partitions,

@@ -42,16 +42,16 @@ public final class FetchReader {
         return request.getForm() != RecordForm.RECORD_FORM_BATCHES;
     }
 
-    /// Reads these, in their order. It is done at once, unless one is to be refused: then this broker makes sure
-    /// first that it still leads it.
+    /// Reads the partitions in order. Completes immediately unless a read is refused, in which case this broker first
+    /// confirms that it is still the leader.
     ///
-    /// @param bytesMax of all together; a first batch may go beyond
+    /// @param bytesMax the limit for all partitions together; a first batch may exceed it
     public CompletableFuture<List<FetchedEntry>> read(List<FetchPartition> wanted, long bytesMax) {
         List<CompletableFuture<FetchedEntry>> entries = new ArrayList<>(wanted.size());
         var bytesLeft = bytesMax;
         for (var each : wanted) {
             var entry = read(each, bytesLeft);
-            // What is not known yet is a refusal: it takes no room.
+            // An incomplete read is a pending refusal, which uses no bytes.
             bytesLeft -= entry.isDone() ? entry.join().sizeBytes() : 0;
             entries.add(entry);
         }
@@ -133,9 +133,9 @@ public final class FetchReader {
         }
     }
 
-    /// The entry of another broker, which came in the encoded form, as this request wants it.
+    /// Converts another broker's entry from encoded batches to the form that the request asks for.
     ///
-    /// @param bytesMax of the whole answer
+    /// @param bytesMax the size limit of the whole response
     FetchedEntry inWantedForm(FetchPartition wanted, FetchedEntry entry, long bytesMax) {
         var id = topics.image()
                 .topic(wanted.getTopic())
@@ -171,9 +171,9 @@ public final class FetchReader {
         }
     }
 
-    /// Whether what was read of a partition had nothing for the reader, such as aborted records alone, and there is
-    /// more behind it: the reader has to go on from there. The same holds in the archive, where a read ends with
-    /// its block however long it waits.
+    /// Returns whether the reader must fetch again from a later offset instead of waiting. This applies if more records
+    /// follow a read that yielded nothing, such as only aborted records. It also applies in the archive, where a read
+    /// ends with its block however long it waits.
     boolean mustGoOn(List<FetchedEntry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             var found = entries.get(i).partition();
@@ -210,7 +210,7 @@ public final class FetchReader {
         return !found.hasProblem() && entry.sizeBytes() == 0 && found.getNextOffset() < end(found);
     }
 
-    /// Where everything ends that the reader may have for now.
+    /// Returns the end of the readable range at the request's isolation level.
     long end(FetchedPartition found) {
         return switch (isolation) {
             case READ_UNCOMMITTED -> found.getHighWatermark();
@@ -218,7 +218,7 @@ public final class FetchReader {
         };
     }
 
-    /// Wakes once there is more than was read here.
+    /// Runs `wake` once the local replica has more to read than the entry saw.
     ReplicaManager.Watch watch(ReplicaManager partitions, FetchedEntry entry, Runnable wake) {
         if (entry.download().isPresent()) {
             return entry.download().get().watch(wake)::run;
@@ -236,8 +236,8 @@ public final class FetchReader {
         };
     }
 
-    /// What was read, in the order of the request, within the bytes that one answer may have: what comes too late is
-    /// left for the next fetch.
+    /// Trims the entries to the response's size limit, in request order. Records that do not fit are left for the next
+    /// fetch.
     static void fit(FetchRequest request, List<FetchedEntry> entries, long bytesMax) {
         long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {

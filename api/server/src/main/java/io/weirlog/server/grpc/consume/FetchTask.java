@@ -20,11 +20,11 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A fetch that is to be answered: everything about it happens on its sequential executor.
+/// A pending fetch. All work on it runs on its sequential executor.
 ///
-/// @param openStreams where it is told when the node is about to stop
-/// @param context of the call: calls made in it for this one end with it
-/// @param unread the answer, until the client has read it
+/// @param openStreams notifies the fetch when the node is about to stop
+/// @param context the call's context; calls made in it are cancelled when the fetch ends
+/// @param unread accounts for the response until the client has read it
 /// @param bytesMax the most bytes of batches in the answer
 record FetchTask(
         FetchRequest request,
@@ -44,7 +44,7 @@ record FetchTask(
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchTask.class);
 
-    /// Does a part of the work. A fault ends the call: nobody else would.
+    /// Runs a step on the sequential executor. An exception fails the call, which would otherwise stay open.
     void execute(Runnable part) {
         sequential.execute(() -> {
             try {
@@ -60,14 +60,14 @@ record FetchTask(
         response.onError(Problems.toStatus(ServerProblems.internal("the fetch failed: see the broker's log")));
     }
 
-    /// Once the call is over, however it ends.
+    /// Runs the action when the call ends for any reason.
     void onCancel(Runnable action) {
         context.addListener(_ -> action.run(), sequential);
     }
 
-    /// A node that is about to stop waits for its calls: so none of them waits for records any longer.
+    /// Runs `hurry` at shutdown. A stopping node waits for its calls, so they must stop waiting for records.
     ///
-    /// @param hurry perhaps called more than once, and while there is nothing to wait for
+    /// @param hurry may be called more than once, and while the fetch is not waiting
     void onDrain(Runnable hurry) {
         var waiting = new OpenStreams.OpenStream() {
             @Override
@@ -82,7 +82,7 @@ record FetchTask(
         onCancel(() -> openStreams.closed(waiting));
     }
 
-    /// So many bytes are worth an answer before the time is over.
+    /// Returns the number of bytes that ends the wait early.
     int bytesWanted() {
         return Math.min(request.getMinBytes(), bytesMax);
     }
@@ -123,7 +123,7 @@ record FetchTask(
         return request.getMinBytes() > 0 ? Math.min(60_000, ProtoTimes.millis(request.getMaxWait())) : 0;
     }
 
-    /// What is wrong with a request as a whole, in words; empty if nothing is.
+    /// Returns the validation error of the request as a whole, if any.
     static Optional<String> mistake(FetchRequest request) {
         String message = null;
         if (request.getPartitionsCount() == 0) {

@@ -15,9 +15,8 @@ import java.util.Optional;
 /// What a fetch found in one partition.
 ///
 /// @param batches the encoded form's bytes, if that is the form; owned by the entry
-/// @param readTo of this broker's own replica: there is more once the watermark, or the last stable offset, has passed
-///     this
-/// @param download from the archive, if the records wait for one
+/// @param readTo the local replica has more records once its high watermark or last stable offset passes this offset
+/// @param download the archive download that the read waits for, if any
 public record FetchedEntry(FetchedPartition partition, Payload batches, Offset readTo, Optional<Download> download)
         implements DelayedFetch.Result {
     FetchedEntry(FetchedPartition partition, Payload batches) {

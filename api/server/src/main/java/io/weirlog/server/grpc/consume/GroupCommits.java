@@ -22,13 +22,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What a stream commits for its group, and what it is told of that: each position by itself. Used on the stream's
-/// sequential executor only.
+/// Commits a stream's positions for its group and reports errors per position. Used only on the stream's sequential
+/// executor.
 final class GroupCommits {
     private final GroupPort port;
     private final GroupMembership.Stream stream;
     private final CommitLane lane;
-    /// Commits whose answers the client has not been told.
+    /// The number of commits whose results have not been sent to the client.
     private int untold;
     private CompletableFuture<Void> allTold = CompletableFuture.completedFuture(null);
 
@@ -38,18 +38,18 @@ final class GroupCommits {
         this.lane = new CommitLane(port::commit, callMillisMax, System::nanoTime);
     }
 
-    /// Completes when everything so far is answered, well or not.
+    /// Completes when all commits so far have succeeded or failed.
     CompletableFuture<Void> settled() {
         return lane.settled();
     }
 
-    /// Completes when the client has been told all answers; never, if the stream ends before.
+    /// Completes when all results have been sent to the client. Never completes if the stream ends first.
     CompletableFuture<Void> told() {
         return allTold;
     }
 
-    /// @param member as whom to commit, without offsets
-    /// @param owned by the numbers of their assignments
+    /// @param member a request with the member's identity and no offsets
+    /// @param owned the member's partitions by assignment number
     /// @param lastAssignment the highest number that the client has heard of
     void commit(Commit commit, CommitOffsetsRequest member, Map<Integer, TopicPartition> owned, int lastAssignment) {
         if (commit.getPositionsCount() > ConsumeStream.NAMED_MAX) {
@@ -138,7 +138,7 @@ final class GroupCommits {
                 .build();
     }
 
-    /// @param whole what kept the commit from being made at all
+    /// @param whole the problem that failed the entire commit, if any
     private void tell(Commit commit, List<PartitionProblem> problems, @Nullable Problem whole) {
         var committed = Committed.newBuilder().setCommitId(commit.getCommitId()).addAllProblems(problems);
         if (whole != null) {

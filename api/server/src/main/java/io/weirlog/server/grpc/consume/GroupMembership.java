@@ -35,8 +35,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A Consume stream's part in its group: joins for it, heartbeats for it, and turns what the coordinator says into
-/// assignments of the stream.
+/// Manages a Consume stream's group membership: joins, sends heartbeats, and applies the coordinator's assignments to
+/// the stream.
 ///
 /// ```
 /// joining --answered--> member --no member any more--> joining, with nothing
@@ -47,15 +47,16 @@ import java.util.concurrent.TimeUnit;
 /// Others may own what a member in doubt has, so it is sent no more records. Whether they do, only a coordinator
 /// knows: one that has just taken over gives every member another session.
 ///
-/// One heartbeat is under way at any time and waits at the coordinator for news; when the stream itself has news,
-/// such as a revocation that the client has acknowledged, another one goes at once, and the answer of the one
-/// before counts no more. Used on the stream's sequential executor only.
+/// One heartbeat is in flight at a time, and long-polls the coordinator for changes. When the stream has a change to
+/// report, such as an acknowledged revocation, it sends a new heartbeat at once and ignores the previous one's
+/// response. Used only on the stream's sequential executor.
 final class GroupMembership {
     private static final int SESSION_MILLIS_DEFAULT = 10_000;
     private static final int REBALANCE_MILLIS_DEFAULT = 60_000;
     private static final long CALL_MILLIS_MAX = 5_000;
     private static final long RETRY_MILLIS = 200;
-    /// Members are heard of three times in a session. So where one heartbeat is lost, the next one comes in time.
+    /// Limits the wait for a response to a quarter of the session timeout. Members send three heartbeats per session,
+    /// so the one after a lost heartbeat still arrives in time.
     private static final int ANSWERS_PER_SESSION = 4;
 
     private static final Duration AT_ONCE = Duration.getDefaultInstance();
@@ -67,21 +68,21 @@ final class GroupMembership {
     private final long sessionMillis;
     private String memberId;
     private int memberEpoch;
-    /// How long the next heartbeat may wait for news.
+    /// How long the next heartbeat may wait at the coordinator for changes.
     private long newsMillis = RETRY_MILLIS;
-    /// How long to wait for its answer besides.
+    /// How long to wait for the response in addition to `newsMillis`.
     private long answerMillis = CALL_MILLIS_MAX;
     /// When the last heartbeat that was answered had been sent.
     private long answeredNanos = System.nanoTime();
-    /// What the stream owns, revoked but unacknowledged ones too, by the numbers of its assignments.
+    /// The owned partitions by assignment number, including those whose revocation is not acknowledged yet.
     private final Map<Integer, TopicPartition> owned = new TreeMap<>();
     private final Set<Integer> revoking = new HashSet<>();
     private int lastAssignment;
-    /// Of the newest heartbeat: answers of others are passed by.
+    /// The number of the newest heartbeat. Responses to older ones are ignored.
     private long heartbeat;
     private final PendingAssignments pendingAssignments;
     private final GroupCommits commits;
-    /// What becomes of the last wish to join.
+    /// The result of the latest join request.
     private CompletableFuture<HeartbeatResponse> joining = new CompletableFuture<>();
 
     private boolean announced;
@@ -94,18 +95,18 @@ final class GroupMembership {
 
         void send(ConsumeResponse response);
 
-        /// The stream is a member now: told once.
+        /// Called once, when the stream first becomes a member.
         void joined(String memberId);
 
-        /// Finds where to begin with these: at their committed offsets, or else at the stream's own start. Those
-        /// that cannot be found now are left out.
+        /// Resolves each partition's start from its committed offset, or else from the stream's start position. Omits
+        /// partitions that cannot be resolved now.
         CompletableFuture<List<PendingAssignments.Found>> find(
                 Collection<TopicPartition> partitions, Map<TopicPartition, CommittedOffset> committed);
 
-        /// Begins to read what was found, and tells the client; then the membership, by [#reads].
+        /// Starts reading the resolved partitions. Notifies the client, and the membership through [#reads].
         void begin(Map<Integer, TopicPartition> found, int memberEpoch);
 
-        /// How far a partition's log has come at least, as its records that were sent tell.
+        /// Returns a lower bound of the partition's log end, based on the batches sent.
         long reached(int assignment);
 
         /// Stops sending a partition's records.
@@ -137,7 +138,7 @@ final class GroupMembership {
                 .setRack(initial.getRack())
                 .setSessionTimeout(ProtoTimes.duration(sessionMillis))
                 .setRebalanceTimeout(ProtoTimes.duration(rebalanceMillis))
-                // By its number: this broker may not know it, and the coordinator may.
+                // Copy the enum's number: the coordinator may know an assignor that this broker does not.
                 .setAssignorValue(group.getAssignorValue())
                 .build();
     }
@@ -245,15 +246,15 @@ final class GroupMembership {
         }
     }
 
-    /// Whether the group takes no further member until somebody leaves: nobody knows when. A coordinator that is
-    /// only busy says when to ask again.
+    /// Returns whether the join was refused because the group is full, which lasts until a member leaves. A coordinator
+    /// that is only busy includes a retry delay.
     private boolean isFull(Problem problem) {
         return memberEpoch == 0
                 && problem.getReason() == ErrorReason.ERROR_REASON_OVERLOADED
                 && !problem.hasRetryDelay();
     }
 
-    /// Once a session has passed since the last heartbeat that was answered.
+    /// Suspends delivery once a session timeout has passed since the last answered heartbeat was sent.
     private void doubtInTime() {
         if (memberEpoch == 0) {
             return; // It has nothing yet.
@@ -278,7 +279,7 @@ final class GroupMembership {
                 }));
     }
 
-    /// It may be that others own by now what it had.
+    /// Drops all partitions, which other members may own by now, and joins under a new member id.
     private void joinAnew() {
         var all = List.copyOf(owned.keySet());
         revoke(all.stream().filter(assignment -> !revoking.contains(assignment)).toList(), AT_ONCE);
@@ -292,7 +293,7 @@ final class GroupMembership {
 
     // Assignments.
 
-    /// The stream reads these now.
+    /// Records that the stream has started reading these partitions.
     void reads(Map<Integer, TopicPartition> begun) {
         owned.putAll(begun);
         begun.keySet().forEach(assignment -> lastAssignment = Math.max(lastAssignment, assignment));
@@ -316,8 +317,8 @@ final class GroupMembership {
         stream.remove(assignment);
     }
 
-    /// The client has let go of these. What it has committed before has to arrive before: whoever gets them asks where
-    /// to begin.
+    /// Handles the client's acknowledgement of a revocation. Earlier commits must finish first, because the next owner
+    /// starts at the committed offsets.
     void revoked(List<Integer> assignments) {
         var committing = commits.settled();
         if (committing.isDone()) {
@@ -359,17 +360,16 @@ final class GroupMembership {
         commits.commit(commit, member, owned, lastAssignment);
     }
 
-    /// The client says no more, and is still there to be told.
+    /// Ends the membership after the client's half-close. The client can still receive responses.
     ///
-    /// @return completes when it has been told what became of its commits, and the coordinator that the member
-    ///     leaves
+    /// @return completes when the commit results have been sent and the leave request has finished
     CompletableFuture<?> finish() {
         return CompletableFuture.allOf(commits.told(), leave());
     }
 
     /// The stream has ended. A static member stays until its session times out: it may come back.
     ///
-    /// @return completes when the coordinator knows, or will not
+    /// @return completes when the leave request has succeeded or failed, or at once if there is none to wait for
     CompletableFuture<?> leave() {
         pendingAssignments.keep(Set.of());
         if (left || !group.getInstanceId().isEmpty()) {
@@ -379,14 +379,14 @@ final class GroupMembership {
         left = true;
         var member = LeaveRequest.newBuilder().setGroupId(group.getGroupId()).setMemberId(memberId);
         if (memberEpoch == 0) {
-            // It may become a member still, and would keep partitions from the others for a session. Nobody waits
-            // for that: there may be no coordinator.
+            // A pending join may still succeed and would block partitions for a session timeout, so leave after it. Do
+            // not wait for that, because there may be no coordinator.
             var _ = joining.thenCompose(joined ->
                     port.leave(member.setMemberEpoch(joined.getMemberEpoch()).build(), CALL_MILLIS_MAX));
             return CompletableFuture.completedFuture(null);
         }
         var request = member.setMemberEpoch(memberEpoch).build();
-        // What is being committed is this member's: it has to arrive before.
+        // Pending commits need the membership, so they must finish before the member leaves.
         return commits.settled().thenCompose(_ -> port.leave(request, CALL_MILLIS_MAX));
     }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Carries out on a stream what its group says: begins to read partitions where the group was, and stops.
+/// Applies a group's assignments to a stream: starts partitions at the committed offsets, and stops revoked ones.
 final class GroupReading implements GroupMembership.Stream {
     private final ConsumeStream stream;
     private final Subscriptions subscriptions;
@@ -30,16 +30,16 @@ final class GroupReading implements GroupMembership.Stream {
     private final ConsumeInitial initial;
     private final boolean mayAsk;
     private final Consumer<String> onJoined;
-    /// By the numbers of their assignments, what is not read yet.
+    /// The resolved partitions that are not being read yet, by assignment number.
     private final Map<Integer, Start> found = new HashMap<>();
     private Optional<GroupMembership> membership = Optional.empty();
     private int lastAssignment;
 
-    /// @param problem that keeps it from being read, if there is one
+    /// @param problem prevents the partition from being read, if present
     private record Start(Cursor cursor, AssignedPartition assigned, Optional<Problem> problem) {}
 
     /// @param mayAsk whether other brokers may be asked
-    /// @param onJoined told the member's id, once
+    /// @param onJoined called once with the member id
     GroupReading(
             ConsumeStream stream,
             Subscriptions subscriptions,
@@ -143,7 +143,8 @@ final class GroupReading implements GroupMembership.Stream {
         return all;
     }
 
-    /// The log's beginning is the same place for whoever looks for it later.
+    /// Returns whether the start must be committed. The earliest position need not be, because a later lookup skips no
+    /// records.
     private boolean timeChangesTheStart() {
         return switch (initial.getStart().getPositionCase()) {
             case LATEST, TIMESTAMP, OFFSET -> true;

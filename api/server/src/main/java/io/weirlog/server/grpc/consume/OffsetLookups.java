@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// Looks up offsets, here and at other leaders.
 final class OffsetLookups {
-    /// Of one request.
+    /// The maximum number of partitions in one request.
     static final int PARTITIONS_MAX = 10_000;
 
     /// A lookup may search a log by time.
@@ -46,7 +46,7 @@ final class OffsetLookups {
         this.executor = executor;
     }
 
-    /// One offset for each query, in their order. Never fails: what went wrong is in the offsets.
+    /// Returns one entry per query, in order. The future never fails: errors are reported in the entries.
     CompletableFuture<List<ListedOffset>> list(ListOffsetsRequest request) {
         if (relay.isEmpty() || Routes.leaderOnly(request.getRouting())) {
             return here(request.getPartitionsList(), IsolationLevel.of(request.getIsolation()));

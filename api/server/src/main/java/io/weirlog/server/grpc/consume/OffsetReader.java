@@ -15,8 +15,7 @@ import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.StartPosition;
 import java.util.concurrent.CompletableFuture;
 
-/// Looks up offsets of the partitions that this broker leads: the contract's questions and answers around
-/// [PartitionReads#list].
+/// Looks up offsets in the partitions that this broker leads. Translates between protobuf and [PartitionReads#list].
 final class OffsetReader {
     private final PartitionReads reads;
     private final ReadProblems problems;
@@ -28,7 +27,7 @@ final class OffsetReader {
 
     /// Finds where a reader begins. An offset must be in the log or at its end.
     ///
-    /// Where a follower will do, it is asked for offsets only: it knows neither the ends of the log nor times.
+    /// A follower resolves only explicit offsets. The log's ends and timestamps need the leader.
     CompletableFuture<Position> resolve(Cursor cursor, StartPosition start) {
         var topic = cursor.topic;
         var id = cursor.id;
@@ -54,7 +53,7 @@ final class OffsetReader {
 
     /// Answers a query of ListOffsets, with everything but names and leader.
     ///
-    /// @param isolation whether what is not decided yet counts as there
+    /// @param isolation determines whether records of open transactions are visible
     CompletableFuture<ListedOffset.Builder> list(
             String topic, TopicPartition id, ListOffsetsPartition asked, IsolationLevel isolation) {
         var listed = ListedOffset.newBuilder();

@@ -32,8 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads this broker's partitions for gRPC clients: what [PartitionReads] says in the contract's words, and batches as
-/// plain records.
+/// Reads this broker's partitions for gRPC clients. Translates the results of [PartitionReads] to protobuf, and decodes
+/// batches into plain records.
 public final class PartitionReader {
     static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
 
@@ -55,10 +55,10 @@ public final class PartitionReader {
         this.unpacker = new BatchUnpacker(decompressedBytesMax);
     }
 
-    /// What is wanted of a partition.
+    /// The parameters of a read from one partition.
     ///
     /// @param lastEpoch the leader epoch of the record before `from`, as the client gives it
-    /// @param fromFollower whether a follower will do
+    /// @param fromFollower whether a follower may serve the read
     record Wanted(
             String topic,
             TopicPartition id,
@@ -67,7 +67,7 @@ public final class PartitionReader {
             boolean fromFollower,
             IsolationLevel isolation) {}
 
-    /// What one read came to.
+    /// The result of one read.
     sealed interface Outcome {
         /// @param found its slice is owned by the receiver
         record Data(PartitionReadResult.Data found) implements Outcome {}
@@ -75,7 +75,7 @@ public final class PartitionReader {
         record Failed(Problem problem) implements Outcome {}
     }
 
-    /// @return complete if there is data; a problem may take a moment, and comes on any thread
+    /// @return an already completed future if the read succeeds; a problem may arrive later, on any thread
     CompletableFuture<Outcome> read(Wanted wanted, int maxBytes) {
         if (wanted.lastEpoch().orElse(0) < 0) {
             return CompletableFuture.completedFuture(
@@ -139,7 +139,7 @@ public final class PartitionReader {
         return damaged.equals(OptionalInt.of(0)) ? Optional.of(problems.damaged(id)) : Optional.empty();
     }
 
-    /// Returns the position among the batches of the first one that is not as it was written.
+    /// Returns the index of the first corrupt batch, if any.
     private static OptionalInt firstDamaged(ByteBuffer bytes, long firstOffset, long endOffset) {
         var batches = new CheckedBatches(bytes, firstOffset, endOffset);
         for (var position = 0; batches.hasNext(); position++) {
@@ -152,9 +152,9 @@ public final class PartitionReader {
         return OptionalInt.empty();
     }
 
-    /// Plain records, or what keeps them from being read.
+    /// The decoded records, or the problem that prevented decoding.
     sealed interface Decoded {
-        /// @param whole whether there are no more in what was read
+        /// @param whole whether the batches were decoded to their end
         record Records(List<ConsumedRecord> records, boolean whole) implements Decoded {}
 
         record Failed(Problem problem) implements Decoded {}
@@ -171,7 +171,7 @@ public final class PartitionReader {
         return decode(id, bytes.flip(), aborted, firstOffset, slice.nextOffset().value(), room);
     }
 
-    /// The same of batches that another broker has sent: of a copy, for their memory is not theirs for long.
+    /// Decodes batches from another broker. Copies them first, because their buffer is released soon.
     ///
     /// @param endOffset the `next_offset` that came with them
     Decoded decode(
@@ -193,8 +193,8 @@ public final class PartitionReader {
             long firstOffset,
             long endOffset,
             RecordCodec.Room room) {
-        // A first batch that is larger than what was asked for comes whole, unless it is larger still without
-        // compression: few clients take a message of any size.
+        // An oversized first batch is returned whole, unless decompression makes it larger still. Most clients limit
+        // the message size.
         var most = new RecordCodec.Room(room.records(), Math.max(room.bytes(), bytes.remaining()));
         try {
             return unpacker.decode(bytes, aborted, firstOffset, endOffset, most)
@@ -211,7 +211,7 @@ public final class PartitionReader {
                             firstOffset,
                             leftOut,
                             e));
-            // A batch that is as it was written fails alike on every replica.
+            // An intact batch that cannot be decoded fails on every replica, so a repair would not help.
             return new Decoded.Failed(
                     firstDamaged(bytes, firstOffset, endOffset).isPresent()
                             ? problems.damaged(id)

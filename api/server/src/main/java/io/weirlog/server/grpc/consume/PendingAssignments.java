@@ -43,18 +43,18 @@ final class PendingAssignments {
     private final GroupPort port;
     private final GroupMembership.Stream stream;
     private final long callMillisMax;
-    /// By partition, the lookup that it belongs to: what others find of it counts no more.
+    /// The current lookup's number for each partition. Results of other lookups are ignored.
     private final Map<TopicPartition, Long> underWay = new HashMap<>();
 
     private long lookups;
 
-    /// As whom offsets are asked for and committed.
+    /// The identity used to fetch and commit offsets.
     record Member(String group, String id, int epoch) {}
 
     /// A partition that can be read.
     ///
     /// @param assignment its number in the stream
-    /// @param toCommit where it begins, if that has to be committed before
+    /// @param toCommit the start offset, if it must be committed before reading
     record Found(int assignment, TopicPartition partition, OptionalLong toCommit) {}
 
     PendingAssignments(GroupPort port, GroupMembership.Stream stream, long callMillisMax) {
@@ -63,12 +63,12 @@ final class PendingAssignments {
         this.callMillisMax = callMillisMax;
     }
 
-    /// Forgets what the member may not own any more.
+    /// Drops the pending partitions that are no longer assigned to the member.
     void keep(Set<TopicPartition> assigned) {
         underWay.keySet().retainAll(assigned);
     }
 
-    /// Begins with those of them that are new.
+    /// Starts lookups for the partitions that are not already pending.
     void begin(Collection<TopicPartition> partitions, Member member) {
         var added = new ArrayList<TopicPartition>();
         for (var partition : new TreeSet<>(partitions)) {
@@ -94,7 +94,7 @@ final class PendingAssignments {
                     if (failure == null) {
                         find(lookup, committed(response.getOffsetsList()), member);
                     } else {
-                        // Whether it is a member still, its heartbeats are told.
+                        // Retry after any failure: the heartbeat detects a lost membership.
                         again(lookup, member);
                     }
                 }));
@@ -147,11 +147,11 @@ final class PendingAssignments {
                         stream.execute(() -> end(lookup, found, unstored(starts, response, failure), member)));
     }
 
-    /// Partitions whose start is not committed, and may be later.
+    /// Returns the partitions whose start offset failed to commit and should be retried.
     private static Set<TopicPartition> unstored(List<Found> starts, CommitOffsetsResponse response, Throwable failure) {
         Set<TopicPartition> unstored = new HashSet<>();
         for (int i = 0; i < starts.size(); i++) {
-            // A start beyond the log's end is the reader's to be told of.
+            // A start beyond the log's end is not retried: the read reports it to the client.
             if (failure != null
                     || (response.getResults(i).hasProblem()
                             && response.getResults(i).getProblem().getReason()

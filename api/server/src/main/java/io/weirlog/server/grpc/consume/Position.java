@@ -3,7 +3,7 @@ package io.weirlog.server.grpc.consume;
 import io.weirlog.common.Offset;
 import io.weirlog.v1.Problem;
 
-/// Where a reader begins, or what is wrong with that.
+/// A reader's resolved start offset, or the problem that prevented resolving it.
 sealed interface Position {
     record At(Offset offset) implements Position {}
 

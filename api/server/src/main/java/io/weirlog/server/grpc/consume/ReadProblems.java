@@ -7,7 +7,7 @@ import io.weirlog.server.partition.ReadRefusal;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.Problem;
 
-/// Puts into the contract's words why a partition was not read.
+/// Translates read refusals into protobuf problems.
 final class ReadProblems {
     private final TopicLookup topics;
     private final PartitionReads reads;
@@ -17,10 +17,10 @@ final class ReadProblems {
         this.reads = reads;
     }
 
-    /// @param offset that the client asked for, if it did
+    /// @param offset the offset that the client requested, if any
     Problem of(String topic, TopicPartition id, long offset, ReadRefusal refusal) {
         return switch (refusal) {
-            // The metadata may have another leader by now, or none of the partition.
+            // By now the metadata may name another leader, or no longer contain the partition.
             case ReadRefusal.NotLeader(), ReadRefusal.Loading() -> topics.notLeader(topic, id);
             case ReadRefusal.OutOfRange(var start, var end) -> ServerProblems.offsetOutOfRange(offset, start, end);
             case ReadRefusal.Truncated(var epoch, var endOffset) ->

@@ -45,10 +45,9 @@ import org.jspecify.annotations.Nullable;
 /// What other brokers send comes as batches, whatever the reader wants; records are made of them here. Everything
 /// happens on the task's sequential executor.
 final class RelayedFetch {
-    /// How long a leader may take to answer, beyond the time for which it was asked to wait: longer, and its
-    /// partitions are told to have none that answers.
+    /// How long a leader may take beyond the requested wait. After that its partitions report an unresponsive leader.
     private static final long ANSWER_MILLIS_MAX = 1_000;
-    /// For a partition to have a leader again, where the reader wants to wait less.
+    /// The minimum wait for a partition to get a leader, even if the client asked for a shorter wait.
     private static final long LEADER_MILLIS_MIN = 1_000;
 
     private final TopicLookup topics;
@@ -65,7 +64,7 @@ final class RelayedFetch {
     private final List<ReplicaManager.Watch> watches = new ArrayList<>();
     private final List<CompletableFuture<?>> asked = new ArrayList<>();
     private boolean waiting;
-    /// Of the newest look at all: what an earlier one found is passed by.
+    /// The number of the newest fetch round. Results of earlier rounds are discarded.
     private int round;
     private boolean hurried;
     private boolean over;
@@ -97,7 +96,7 @@ final class RelayedFetch {
         }
     }
 
-    /// Answers with what there is.
+    /// Stops waiting and answers with the records that are available.
     private void hurry() {
         if (!hurried) {
             hurried = true;
@@ -145,7 +144,7 @@ final class RelayedFetch {
         return hurried ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
     }
 
-    /// Asks all for what they have now.
+    /// Starts a round that fetches from all brokers involved.
     private void look() {
         if (over) {
             return;
@@ -247,13 +246,13 @@ final class RelayedFetch {
         return request.build();
     }
 
-    /// Of the bytes that the answer may have, what a broker with these partitions may send.
+    /// Returns these partitions' proportional share of the response's size limit.
     private int share(Collection<Integer> indexes) {
         var share = (long) task.bytesMax() * indexes.size() / task.request().getPartitionsCount();
         return (int) Math.max(1, share);
     }
 
-    /// @param waited whether the only leader was to wait for more itself
+    /// @param waited whether a single remote leader was asked to do the waiting
     private void judge(int number, boolean waited, List<FetchedEntry> entries) {
         if (over || number != round || entries.size() < task.request().getPartitionsCount()) {
             entries.forEach(FetchedEntry::close);
@@ -325,7 +324,8 @@ final class RelayedFetch {
         }
     }
 
-    /// A leader that is about to stop does not wait, and may be asked for a while.
+    /// Backs off before the next round. A stopping leader answers without waiting, and may remain the leader for a
+    /// while.
     private void lookLater() {
         if (waiting) {
             later(Math.min(millisLeft(), Routes.BACKOFF_MILLIS));
@@ -351,7 +351,7 @@ final class RelayedFetch {
                 indexes.forEach(index ->
                         watches.add(reader.watch(partitions, entries.get(index), () -> task.execute(this::lookAgain))));
             } else {
-                // Everything up to there was too little.
+                // The records seen so far were not enough, so wait for records after them.
                 var request = request(indexes, millisLeft(), 1, 1).toBuilder();
                 for (int i = 0; i < indexes.size(); i++) {
                     var seen = entries.get(indexes.get(i)).partition();

@@ -10,13 +10,13 @@ import java.util.ArrayDeque;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/// What the leader of a cursor's partition has sent of it, in order, until it is delivered. Used on the stream's
-/// sequential executor only.
+/// Buffers a remote leader's messages for one cursor, in order, until they are delivered. Used only on the stream's
+/// sequential executor.
 final class RemoteReading {
     final Cursor cursor;
     private final ConsumeLink link;
     private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
-    /// By what the leader calls it; 0 until it has told.
+    /// The leader's assignment number for the partition; 0 until the leader has sent it.
     private int assignment;
 
     private boolean left;
@@ -66,7 +66,7 @@ final class RemoteReading {
         return arrivals.peek();
     }
 
-    /// The first arrival is done with; its memory is given back, and the leader may send as much again.
+    /// Removes the first message and releases its memory, which frees that much of the link's window.
     void done() {
         if (arrivals.poll() instanceof Arrival.Batches batches) {
             link.delivered(batches.batches().length());
@@ -74,7 +74,7 @@ final class RemoteReading {
         }
     }
 
-    /// Nothing of it is wanted any more.
+    /// Unassigns the partition from the link and discards the buffered messages.
     void leave() {
         if (!left) {
             left = true;

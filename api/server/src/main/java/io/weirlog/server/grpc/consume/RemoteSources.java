@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// Where a consumer stream reads the partitions that other brokers lead: one [ConsumeLink] for each of these, or
-/// several where a stream cannot take all of its partitions.
+/// Reads a Consume stream's partitions that other brokers lead. Keeps one [ConsumeLink] per leader, or several if one
+/// link cannot hold all of that leader's partitions.
 ///
 /// When a partition gets another leader, or a link breaks, its cursor rests for a moment and then looks for the leader
 /// again: the client sees no more than a pause. Used on the stream's sequential executor only.
@@ -42,10 +42,10 @@ final class RemoteSources implements AutoCloseable {
 
     /// The client's stream.
     ///
-    /// @param context of its call: streams opened in it end with it
+    /// @param context the call's context; streams opened in it end with the call
     record Reader(Isolation isolation, Context context, Executor sequential) {}
 
-    /// Whose cursors are read.
+    /// Callbacks to the owner of the cursors.
     interface Listener {
         /// The cursor may have something to deliver, or is to be routed again.
         void awaken(Cursor cursor);
@@ -53,7 +53,7 @@ final class RemoteSources implements AutoCloseable {
         /// The cursor cannot go on.
         void halt(Cursor cursor, Problem problem);
 
-        /// There is something to tell other leaders.
+        /// Called when a link has credit or assignment changes to send to its leader.
         void pump();
     }
 
@@ -75,7 +75,7 @@ final class RemoteSources implements AutoCloseable {
         reader.sequential().execute(task);
     }
 
-    /// The other broker from which the cursor is to be read; empty if this one is to try.
+    /// Returns the broker to read the cursor from, or empty to try the local replica.
     Optional<BrokerId> elsewhere(Cursor cursor) {
         var leader = dependencies.topics().ledElsewhere(cursor.id);
         return cursor.fromFollower
@@ -85,7 +85,7 @@ final class RemoteSources implements AutoCloseable {
                 : leader;
     }
 
-    /// Begins to read the cursor from there.
+    /// Starts reading the cursor from the given leader.
     void attach(Cursor cursor, BrokerId leader) {
         cursor.remote = linkTo(leader).join(cursor);
         lookLater();
@@ -102,7 +102,7 @@ final class RemoteSources implements AutoCloseable {
         return link;
     }
 
-    /// The cursor finds nobody to read from: it tries again in a moment, or once its partition has a leader.
+    /// Parks a cursor that has no source. It is retried after a backoff, or once its partition has a leader.
     void rest(Cursor cursor) {
         cursor.resting = true;
         if (resting.isEmpty()) {
@@ -123,8 +123,8 @@ final class RemoteSources implements AutoCloseable {
         }
     }
 
-    /// Thousands of partitions may be without a leader for long: to read each again and again would cost too much.
-    /// A follower may serve all the same.
+    /// Returns whether the cursor should stay parked. Thousands of partitions may be leaderless for long, and retrying
+    /// each read would cost too much. Cursors that may read from a follower are still retried.
     private boolean hasNoLeader(Cursor cursor) {
         return !cursor.removed
                 && !cursor.fromFollower
@@ -136,9 +136,9 @@ final class RemoteSources implements AutoCloseable {
                         .isPresent();
     }
 
-    /// Tells the leaders what has changed.
+    /// Sends pending assignment changes and credit to the leaders.
     ///
-    /// @param bytesWanted what the client may be sent now
+    /// @param bytesWanted how many bytes the client may be sent now
     void flush(long bytesWanted) {
         List.copyOf(links).forEach(link -> link.flush(bytesWanted));
     }
@@ -171,7 +171,7 @@ final class RemoteSources implements AutoCloseable {
         }
     }
 
-    /// Leaves leaders that are none any more, or say nothing: they would not tell.
+    /// Stops silent links and reroutes cursors whose leader has changed. The old leader may never report either case.
     private void look() {
         looking = false;
         List.copyOf(links).stream().filter(ConsumeLink::isSilent).forEach(link -> link.stop("it says nothing"));
@@ -191,7 +191,7 @@ final class RemoteSources implements AutoCloseable {
             return;
         }
         if (reading.hasArrived()) {
-            // That is delivered first: the cursor goes on behind it.
+            // Deliver the buffered messages first, and check this cursor again next time.
             lookedAtIndex = NOTHING_YET;
         } else {
             cursor.release();
@@ -216,7 +216,7 @@ final class RemoteSources implements AutoCloseable {
                             millis,
                             TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            // The node is stopping: the stream is told so, too.
+            // The node is stopping, and notifies the stream separately.
             closed = true;
         }
     }

@@ -11,9 +11,9 @@ final class RequestFlowControl {
     static final int UNREAD_ANSWERS_MAX = 1_000;
 
     private final ServerCallStreamObserver<?> responses;
-    /// Sent while the transport had no room.
+    /// The number of messages sent while the transport was full.
     private int unreadAnswers;
-    /// The next request has been due since then.
+    /// Whether reading the next request is deferred until the transport has room.
     private boolean due;
 
     RequestFlowControl(ServerCallStreamObserver<?> responses) {
@@ -31,7 +31,7 @@ final class RequestFlowControl {
         return unreadAnswers;
     }
 
-    /// The former request is done with.
+    /// Asks for the next request, or defers that if too many answers are unread.
     void next() {
         due = unreadAnswers >= UNREAD_ANSWERS_MAX;
         if (!due) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Finds where cursors begin: here if this broker can tell, or else by asking the leaders, all in one go.
+/// Resolves the start offsets of cursors, locally if possible and otherwise in one lookup at the leaders.
 final class StartPositions {
     private final OffsetReader reader;
     private final OffsetLookups offsets;
@@ -21,7 +21,7 @@ final class StartPositions {
         this.offsets = offsets;
     }
 
-    /// One position for each, in their order. Never fails.
+    /// Returns one position per cursor, in order. The future never fails.
     ///
     /// @param mayAsk whether other brokers may be asked
     CompletableFuture<List<Position>> find(List<Subscriptions.Beginning> beginnings, boolean mayAsk) {
@@ -35,13 +35,13 @@ final class StartPositions {
         var cursor = beginning.cursor();
         var start = beginning.start();
         return reader.resolve(cursor, start)
-                // An offset is left to the first read, with the epoch before it: a truncation shows there.
+                // The first read checks an explicit offset and its preceding epoch, and detects truncation.
                 .thenApply(here -> mayAsk && start.hasOffset() && start.getOffset() >= 0 && isForTheLeader(here)
                         ? new Position.At(new Offset(start.getOffset()))
                         : here);
     }
 
-    /// Asks the leaders for what this broker cannot tell.
+    /// Asks the leaders for the positions that this broker could not resolve.
     private CompletableFuture<List<Position>> elsewhere(List<Subscriptions.Beginning> beginnings, List<Position> here) {
         var queries = new Queries();
         for (int i = 0; i < here.size(); i++) {
@@ -65,7 +65,7 @@ final class StartPositions {
 
         void add(int index, Subscriptions.Beginning beginning) {
             if (beginning.start().hasTimestamp()) {
-                // Looked up before the search: what is written between the two is not skipped.
+                // Look up the log's end before the timestamp, so that records written in between are not skipped.
                 add(
                         index,
                         beginning.cursor(),
@@ -91,7 +91,8 @@ final class StartPositions {
             indexes.add(index);
         }
 
-        /// What was found, in the place of what this broker said; where no record is that young, the end stands.
+        /// Replaces the local results with the leaders' results. A timestamp after the last record resolves to the
+        /// log's end.
         List<Position> answer(List<ListedOffset> listed, List<Position> here) {
             List<Position> found = new ArrayList<>(here);
             for (int i = 0; i < listed.size(); i++) {

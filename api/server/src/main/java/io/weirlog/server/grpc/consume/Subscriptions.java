@@ -50,9 +50,9 @@ final class Subscriptions {
         record Refused(Problem problem) implements Resolved {}
     }
 
-    /// What to tell of cursors that have begun.
+    /// The started cursors and the messages that announce them to the client.
     ///
-    /// @param problems of partitions that cannot begin where they should: assigned, but halted
+    /// @param problems the errors of partitions whose start could not be resolved; they are assigned but halted
     record Begun(Assigned assigned, List<Cursor> cursors, List<PartitionProblem> problems) {}
 
     Resolved resolve(ConsumeInitial initial) {
@@ -66,7 +66,7 @@ final class Subscriptions {
         };
     }
 
-    /// Completes once these can be found, or surely cannot.
+    /// Completes once this broker knows whether these partitions exist.
     CompletableFuture<Void> onceKnown(List<ExplicitPartition> wanted) {
         return topics.onceKnown(wanted.stream()
                 .map(each -> new TopicLookup.Named(
@@ -76,9 +76,9 @@ final class Subscriptions {
                 .toList());
     }
 
-    /// @param initial how the stream began
-    /// @param held the partitions that it has already
-    /// @param lastAssignment the highest number that was used for one
+    /// @param initial the stream's first message
+    /// @param held the number of partitions that the stream already has
+    /// @param lastAssignment the highest assignment number used so far
     Resolved explicit(ConsumeInitial initial, List<ExplicitPartition> wanted, int held, int lastAssignment) {
         if (wanted.isEmpty()) {
             return new Resolved.Refused(ServerProblems.invalidRequest("the request names no partitions"));
@@ -95,7 +95,7 @@ final class Subscriptions {
                             || number.isEmpty()) {
                         return new Resolved.Refused(problem);
                     }
-                    // Another broker knows it. Its stream goes on with its other partitions.
+                    // Another broker knows the partition. Assign it, so that the stream's other partitions continue.
                     var id = new TopicPartition(
                             TopicId.fromBytes(each.getTopicId().toByteArray()), number.getAsInt());
                     var assignment = lastAssignment + beginnings.size() + 1;
@@ -131,7 +131,7 @@ final class Subscriptions {
 
     /// Puts the new cursors where they begin. Never fails: a position that cannot be found halts its cursor.
     ///
-    /// @param mayAsk whether other brokers may be asked; then a start that nobody can tell now is looked for later
+    /// @param mayAsk whether other brokers may be asked; if so, a start whose leader is unavailable is resolved later
     CompletableFuture<Begun> begin(List<Beginning> beginnings, boolean mayAsk) {
         return positions.find(beginnings, mayAsk).thenApply(found -> {
             var assigned = Assigned.newBuilder();
@@ -154,7 +154,7 @@ final class Subscriptions {
             }
             case Position.Failed(var problem) -> {
                 cursor.unresolvedStart = beginning.start();
-                // So that the reader knows that the problem is about where it wants to begin.
+                // Report the requested offset, so that the client can relate the problem to its start.
                 cursor.position = Math.max(0, beginning.start().getOffset());
                 if (mayAsk && Routes.goesElsewhere(problem)) {
                     yield Optional.empty();
@@ -179,7 +179,7 @@ final class Subscriptions {
         return entry.build();
     }
 
-    /// Where a cursor that reads already is to go on.
+    /// Resolves a new position for an existing cursor.
     CompletableFuture<Position> find(Beginning beginning, boolean mayAsk) {
         return positions.find(List.of(beginning), mayAsk).thenApply(List::getFirst);
     }
@@ -198,7 +198,7 @@ final class Subscriptions {
         return topics.image().partition(id).isPresent();
     }
 
-    /// Wakes a reader that has everything which it may read for now.
+    /// Runs `wake` when more records become readable for a cursor that has caught up.
     ReplicaManager.Watch watch(Cursor cursor, PartitionReadResult.Data found, Runnable wake) {
         return switch (cursor.isolation) {
             case READ_UNCOMMITTED -> partitions.watch(cursor.id, found.highWatermark(), wake);

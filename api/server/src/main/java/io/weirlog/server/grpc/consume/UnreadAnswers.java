@@ -8,10 +8,10 @@ import io.weirlog.v1.Problem;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The records that one call was sent and has not read: the transport holds them. They count for what all calls,
-/// and those of its address, may leave unread. On the call's sequential executor.
+/// Accounts for the responses that the transport holds because one call's client has not read them. They count against
+/// the limits for all calls and for the client's address. Used on the call's sequential executor.
 public final class UnreadAnswers {
-    /// Clients may take their time, but not where others wait for the memory.
+    /// How long a client may leave responses unread if the memory for them is full.
     private static final long HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /// How much may be sent to a transport that reports itself full.
@@ -50,7 +50,7 @@ public final class UnreadAnswers {
         memory.take(peer, sentBytes);
     }
 
-    /// The client has read them, or never will.
+    /// Releases the memory once the client has read the responses or never will.
     public void clear() {
         if (bytes > 0) {
             memory.release(peer, bytes);
@@ -75,7 +75,7 @@ public final class UnreadAnswers {
         clear();
     }
 
-    /// Whether the client keeps others from being sent something.
+    /// Returns whether the client has left responses unread for too long, and the memory for them is full.
     public boolean areInTheWay() {
         return bytes > 0 && !haveRoom() && System.nanoTime() - sinceNanos > HELD_NANOS_MAX;
     }

@@ -23,12 +23,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Puts what became of an append into the contract's words.
+/// Translates the outcome of an append into its protobuf result.
 public final class AppendAnswers {
     private final TopicLookup topics;
     private volatile Leaders leaders;
 
-    /// The leaders that answers have named: the same message for each until the metadata change.
+    /// Caches each partition's leader message until the metadata image changes.
     private record Leaders(MetadataImage image, Map<TopicPartition, Optional<Leader>> named) {}
 
     public AppendAnswers(TopicLookup topics) {
@@ -36,7 +36,7 @@ public final class AppendAnswers {
         this.leaders = new Leaders(topics.image(), new ConcurrentHashMap<>());
     }
 
-    /// @return not built yet, for whoever sends it has to add to it
+    /// @return a builder, because the sender adds more fields
     io.weirlog.v1.AppendResult.Builder answer(String topic, TopicPartition id, LeaderAnswer answer) {
         return switch (answer) {
             case LeaderAnswer.Relayed(var result, var _) -> result.toBuilder().clearCorrelationId();
@@ -120,7 +120,7 @@ public final class AppendAnswers {
                 .build();
     }
 
-    /// The answer that nothing was appended to the partition.
+    /// Returns a result that says nothing was appended to the partition.
     static io.weirlog.v1.AppendResult notAppended(int partition, Problem problem) {
         return io.weirlog.v1.AppendResult.newBuilder()
                 .setPartition(partition)
@@ -128,7 +128,7 @@ public final class AppendAnswers {
                 .build();
     }
 
-    /// The answer that nothing was appended.
+    /// Returns a result that says nothing was appended.
     ///
     /// @param partition empty if the client left the choice to the broker
     static io.weirlog.v1.AppendResult notAppended(OptionalInt partition, Problem problem) {
@@ -139,7 +139,7 @@ public final class AppendAnswers {
                         .build();
     }
 
-    /// The answer that nobody knows whether anything was appended to the partition.
+    /// Returns a result that says the append's outcome is unknown.
     static io.weirlog.v1.AppendResult unknown(int partition, Problem problem) {
         return io.weirlog.v1.AppendResult.newBuilder()
                 .setPartition(partition)

@@ -15,7 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The appends of one stream to one partition, in order, to whoever leads it.
+/// Sends one stream's appends for one partition to the current leader, in order.
 ///
 /// ```
 /// held -> sent to the leader -> answered
@@ -26,27 +26,27 @@ import java.util.function.Consumer;
 /// is sent again before all that is held, unless an append sent after it may be in the log: then it is too late for it,
 /// and its writer is told that it was not appended.
 ///
-/// Answers come from partitions' owners, from the network and from a timer; all meet in this object's monitor, within
-/// which they are told, so that they keep their order.
+/// Answers arrive on shard, network and timer threads. Their callbacks run inside this object's monitor, which keeps
+/// them in order.
 final class AppendLane {
-    /// For one that was never sent.
+    /// The answer to an append that was abandoned before it was ever sent.
     private static final LeaderAnswer TOO_LATE =
             new LeaderAnswer.Own(new AppendResult.NotAppended(new AppendRefusal.TimedOut()));
 
     private final Ways ways;
     private final ArrayDeque<PendingAppend> held = new ArrayDeque<>();
     private final List<PendingAppend> refused = new ArrayList<>();
-    /// Where those sent are; empty: this broker.
+    /// The broker that has the in-flight appends; empty for this broker.
     private Optional<BrokerId> at = Optional.empty();
     private int sent;
     private long lastNumber;
-    /// The latest that may be in the log: none before it is sent again.
+    /// The number of the latest append that may be in the log. Earlier appends are never retried.
     private long lastTaken;
     private boolean backingOff;
     private boolean pumping;
     private boolean closed;
 
-    /// What carries the appends.
+    /// The clock, timer, leader lookup and transport that a lane uses.
     interface Ways {
         long nanoTime();
 
@@ -55,12 +55,12 @@ final class AppendLane {
         /// @throws RejectedExecutionException if the node is stopping
         void schedule(Runnable task, long delayNanos);
 
-        /// The other broker that leads the partition; empty if this one is to be asked.
+        /// Returns the partition's leader if it is another broker, or empty to append locally.
         Optional<BrokerId> leaderElsewhere(TopicPartition id);
 
-        /// Sends it once. The batch stays the sender's. The answer may come before this returns.
+        /// Sends the batch once. The caller keeps ownership of it. The answer may arrive before this method returns.
         ///
-        /// @param to empty: into this broker's own partition
+        /// @param to the target broker; empty for a local append
         void send(CheckedBatch batch, Optional<BrokerId> to, Consumer<LeaderAnswer> answers);
     }
 
@@ -71,7 +71,7 @@ final class AppendLane {
         final Consumer<LeaderAnswer> answers;
         /// Its place among the lane's appends.
         final long number;
-        /// On the clock of the append's deadline: not sent again after that.
+        /// The time after which a refusal is not retried, on the same clock as the append's deadline.
         final long giveUpNanos;
 
         LeaderAnswer refusal = TOO_LATE;
@@ -89,7 +89,7 @@ final class AppendLane {
             return batch.append().deadlineNanos();
         }
 
-        /// Gives the batch back and tells the answer.
+        /// Releases the batch and delivers the answer.
         void finish(LeaderAnswer answer) {
             batch.append().batch().close();
             answers.accept(answer);
@@ -119,7 +119,7 @@ final class AppendLane {
         return oneNanos - otherNanos < 0 ? oneNanos : otherNanos;
     }
 
-    /// Sends what may be sent. A result may come before the sending returns.
+    /// Sends as many held appends as the ordering rules allow. An answer may re-enter this method during a send.
     private void pump() {
         if (pumping) {
             return;
@@ -186,7 +186,7 @@ final class AppendLane {
         pump();
     }
 
-    /// Answers what was held for too long. What was sent is answered in time by whom it was sent to.
+    /// Fails the held appends whose deadline has passed. The partition or link times out the in-flight ones.
     private synchronized void expire() {
         var now = ways.nanoTime();
         held.removeIf(pending -> {

@@ -12,13 +12,13 @@ interface AppendRoute extends AutoCloseable {
                 local.append(batch, batch.append().batch(), outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
     }
 
-    /// Takes the batch over.
+    /// Appends the batch and takes ownership of it.
     ///
     /// @param leaderOnly whether this broker is to refuse it if it does not lead the partition
-    /// @param answers told exactly once, on any thread, whatever happens: it must not block
+    /// @param answers always called exactly once, on any thread; must not block
     void append(CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers);
 
-    /// Nobody waits for answers any more: what has not been sent to a leader will not be.
+    /// Drops the appends that have not been sent to a leader. Called when the writer no longer waits for answers.
     @Override
     default void close() {}
 }

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Turns what a gRPC client wants appended into batches, and what becomes of them into the contract's results.
+/// Converts a gRPC client's append into batches, and their outcomes into protobuf results.
 final class Appender {
     private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
@@ -44,7 +44,7 @@ final class Appender {
     private final AppendAnswers answers;
     private final PartitionChooser chooser = new PartitionChooser();
 
-    /// @param peer for whom the call that is being served takes memory; empty: for nobody
+    /// @param peer supplies the client that the current call's memory is charged to; empty for no client
     Appender(
             TopicLookup topics, TopicSettings settings, BatchAppends appends, Supplier<Optional<ClientIdentity>> peer) {
         this.topics = topics;
@@ -55,21 +55,21 @@ final class Appender {
         this.answers = new AppendAnswers(topics);
     }
 
-    /// What an order came to before anything went to a partition.
+    /// The result of validating and encoding an append, before any batch goes to a partition.
     private sealed interface Prepared {
         record Batches(List<Share> shares) implements Prepared {}
 
         record Refused(Problem problem) implements Prepared {}
     }
 
-    /// The part of an order that goes to one partition.
+    /// The part of a client's append that goes to one partition.
     ///
     /// @param recordIndexes which records of the request it has; empty for all
     private record Share(CheckedBatch batch, List<Integer> recordIndexes) {}
 
-    /// Appends and tells each partition's result to `results`, possibly on other threads or before this returns.
+    /// Appends and passes each partition's result to `results`, possibly on other threads or before this returns.
     ///
-    /// @param route how the batches come to their partitions
+    /// @param route carries the batches to their partitions
     /// @return the number of results
     int submit(ClientAppend order, AppendRoute route, Consumer<AppendResult.Builder> results) {
         return switch (prepare(order)) {
@@ -95,10 +95,10 @@ final class Appender {
         return share.recordIndexes.isEmpty() ? result : result.addAllRecordIndexes(share.recordIndexes);
     }
 
-    /// Completes once the order's topic is known here, or surely is not: then it can be submitted. Who waits takes
-    /// memory for the order.
+    /// Returns a future that completes once this broker knows whether the topic exists. The append can then be
+    /// submitted. It holds request memory while it waits.
     ///
-    /// @return empty if there is none: the order is closed, and `results` has been told the one result
+    /// @return empty if no memory is available; the append is then closed, and `results` has received its only result
     Optional<CompletableFuture<Void>> onceKnown(ClientAppend order, Consumer<AppendResult.Builder> results) {
         var known = topics.onceKnown(List.of(new TopicLookup.Named(order.topic(), order.topicId(), order.partition())));
         if (known.isDone()) {
@@ -108,7 +108,7 @@ final class Appender {
         var sizeBytes = order.sizeBytes();
         var full = memory.tryAcquire(taker, sizeBytes).limit();
         if (full.isPresent()) {
-            // Nobody can tell yet whether the topic is there.
+            // Report overload, because it is not yet known whether the topic exists.
             refuse(order, ServerProblems.overloaded(full.get()), results);
             return Optional.empty();
         }
@@ -165,7 +165,8 @@ final class Appender {
         };
     }
 
-    /// Takes memory for the records. It is given back in one piece when the last partition has answered.
+    /// Reserves request memory and encodes the records. All of the memory is released when the last partition has
+    /// answered.
     private Prepared encodeInMemory(ClientAppend order, TopicImage topic, RecordList records) {
         var taker = peer.get();
         var sizeBytes = order.sizeBytes();
@@ -187,7 +188,7 @@ final class Appender {
         return prepared;
     }
 
-    /// Which records go to which partition; an empty list stands for all of them.
+    /// Returns the record indexes for each partition. An empty list means all records.
     private SortedMap<Integer, List<Integer>> indexes(ClientAppend order, TopicImage topic, RecordList records) {
         if (order.partition().isPresent()) {
             return new TreeMap<>(Map.of(order.partition().getAsInt(), List.of()));

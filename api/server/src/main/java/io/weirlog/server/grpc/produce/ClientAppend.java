@@ -69,7 +69,7 @@ record ClientAppend(
                 batch(framed.payload()));
     }
 
-    /// @param topic the topic's name, by the stream's alias where the request gives only that
+    /// @param topic the topic's name, resolved from the stream's aliases if the request gives only an alias
     /// @param defaults what the stream's first message set for all appends
     static ClientAppend of(ProduceAppend request, Payload payload, String topic, ProduceInitial defaults) {
         return new ClientAppend(
@@ -96,7 +96,7 @@ record ClientAppend(
                 : Optional.empty();
     }
 
-    /// What is wrong with the order whatever its topic is.
+    /// Returns the first validation error that does not depend on the topic, if any.
     Optional<Problem> mistake() {
         String message = null;
         if (batch.isEmpty() && records.isEmpty()) {
@@ -145,7 +145,7 @@ record ClientAppend(
                 : Sequence.mistake(given).orElse(null);
     }
 
-    /// One of its batches, for one of the topic's partitions; the order is without mistakes.
+    /// Builds the append of one batch to one partition. The request must have passed validation.
     BatchAppend append(TopicPartition id, ReceivedPayload bytes, Optional<ClientIdentity> peer) {
         var timeoutNanos = timeout.getSeconds() * 1_000_000_000L + timeout.getNanos();
         return new BatchAppend(
@@ -167,7 +167,7 @@ record ClientAppend(
                 false);
     }
 
-    /// Bytes that the order holds in memory.
+    /// Returns the size of the records or the batch that this append holds in memory.
     long sizeBytes() {
         return (long) records.map(RecordList::getSerializedSize).orElse(0)
                 + batch.map(ReceivedPayload::length).orElse(0);

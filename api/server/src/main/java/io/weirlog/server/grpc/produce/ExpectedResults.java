@@ -1,18 +1,18 @@
 package io.weirlog.server.grpc.produce;
 
-/// The results that one Produce stream has still to send, and the requests that it may ask for in return.
+/// Counts the results that a Produce stream still has to send, and the requests that it may read in return.
 ///
-/// How many results an append has is known once it has been handed to its partitions. The first ones may have come
-/// by then, so a count alone passes zero while others are still to come. Not thread-safe.
+/// An append's number of results is known only after it was submitted to its partitions. Some results may arrive
+/// earlier, so the count alone can reach zero while others are pending. Not thread-safe.
 final class ExpectedResults {
-    /// Below zero while results come before they are counted.
+    /// The number of pending results. It is negative while results arrive before they are counted.
     private int results;
     private boolean submitting;
     private int requestsOwed;
     /// Requests that were asked for and are not here yet.
     private int requestsComing;
 
-    /// The stream may have so many requests under way.
+    /// Sets the maximum number of requests in flight.
     void begin(int requestsMax) {
         requestsOwed = requestsMax;
     }
@@ -40,14 +40,15 @@ final class ExpectedResults {
         return !submitting && results == 0;
     }
 
-    /// Requests for which there is room and that have not been asked for yet; none from then on.
+    /// Returns how many more requests to ask the transport for, and counts them as asked for.
     int takeRequestsOwed() {
         return take(requestsOwed);
     }
 
-    /// The same, but one at a time, each once the last one is here: what has been asked for can no longer be held back.
+    /// Takes at most one request, and only after the previous one has arrived. A request cannot be held back once the
+    /// transport has been asked for it.
     ///
-    /// @param keptBack room that is not to be used for now
+    /// @param keptBack the number of in-flight slots to leave unused for now
     int takeOneOwed(int keptBack) {
         return take(Math.min(requestsOwed - keptBack, 1 - requestsComing));
     }

@@ -14,9 +14,9 @@ import java.util.function.ObjLongConsumer;
 
 /// The appends in flight on one [ProduceLink], in arrival order. Guarded by the link's monitor.
 final class InFlightAppends {
-    /// The leader keeps the deadline itself: so much later it is taken to be silent.
+    /// The leader enforces the deadline itself. It counts as unresponsive this long after the deadline.
     private static final long DEADLINE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    /// A broker that was replaced as a leader and says nothing for so long is not waited for.
+    /// How long to wait for a silent broker after it was replaced as the leader.
     private static final long REPLACED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final TopicLookup topics;
@@ -55,7 +55,7 @@ final class InFlightAppends {
         byCorrelationId.forEach((correlationId, entry) -> action.accept(entry, correlationId));
     }
 
-    /// The one that was answered; empty if it was given up before.
+    /// Removes and returns an answered append; empty if it was already abandoned.
     Optional<Entry> take(long correlationId) {
         return Optional.ofNullable(byCorrelationId.remove(correlationId));
     }
@@ -66,9 +66,9 @@ final class InFlightAppends {
         return all;
     }
 
-    /// Those about which the leader has been silent for too long.
+    /// Removes and returns the appends that the leader has not answered in time.
     ///
-    /// @param heardNanos when it last said anything
+    /// @param heardNanos when the leader's last message arrived
     List<Entry> takeOverdue(long nowNanos, long heardNanos) {
         List<Entry> overdue = new ArrayList<>();
         byCorrelationId.values().removeIf(entry -> {

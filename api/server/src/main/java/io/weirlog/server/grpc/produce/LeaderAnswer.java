@@ -3,9 +3,9 @@ package io.weirlog.server.grpc.produce;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 
-/// What became of an append at the broker that it was sent to.
+/// The outcome of an append at the broker that it was sent to.
 sealed interface LeaderAnswer {
-    /// This broker's own partition was asked.
+    /// The outcome of a local append.
     record Own(AppendResult outcome) implements LeaderAnswer {
         @Override
         public Fate fate() {
@@ -37,13 +37,13 @@ sealed interface LeaderAnswer {
         }
     }
 
-    /// Another broker was asked. Its answer goes to the client as it is, but for the number of the request: that broker
-    /// may be of a later version.
+    /// The outcome of a forwarded append. Only its correlation id is changed for the client, because the other broker
+    /// may run a later version.
     record Relayed(io.weirlog.v1.AppendResult result, Fate fate) implements LeaderAnswer {}
 
     Fate fate();
 
-    /// What the answer means for sending the append again.
+    /// Determines whether the append may be retried.
     enum Fate {
         /// It is in the log, or may be.
         PERHAPS_IN_LOG,

@@ -33,7 +33,7 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
     /// Links end with this context.
     private final Context context;
 
-    /// Of a stream, which uses them from one thread at a time.
+    /// Used only for a stream, which accesses the lanes from one thread at a time.
     private final Map<TopicPartition, AppendLane> lanes = new HashMap<>();
 
     private final Map<BrokerId, ProduceLink> links = new ConcurrentHashMap<>();
@@ -46,8 +46,8 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
             ReplicationClock clock,
             MethodDescriptor<Framed<ProduceRequest>, ProduceResponse> produce) {}
 
-    /// @param rpc under which the forwarded appends are counted
-    /// @param clientId of the writer
+    /// @param rpc the RPC under which forwarded appends are counted
+    /// @param clientId the writer's client id
     ProduceForwarder(LocalAppends local, Dependencies dependencies, RelayedRpc rpc, String clientId, Context context) {
         this.local = local;
         this.direct = AppendRoute.of(local);

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// It is called off when nobody needs it any more, or when it does not open; then it ends as by any other failure.
 ///
-/// Appends wait until the leader has answered `initial`: a leader that cannot be reached has surely appended nothing.
-/// Answers are told outside of the monitor, in the order in which they come.
+/// Appends wait until the leader has answered `initial`, so an unreachable leader has certainly appended nothing.
+/// Answers are delivered outside the monitor, in arrival order.
 final class ProduceLink implements StreamObserver<ProduceResponse> {
     private static final long OPEN_MILLIS_MAX = 2_000;
     private static final long LOOK_MILLIS = 100;
@@ -78,7 +78,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         this.inFlight = new InFlightAppends(dependencies.topics(), leader);
     }
 
-    /// Begins with the first use.
+    /// Opens the stream on first use.
     ///
     /// @return false if the stream is over: another one is needed
     synchronized boolean open(Context context) {
@@ -102,7 +102,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         return true;
     }
 
-    /// Sends the batch once; its answer comes, whatever happens. The batch stays the sender's.
+    /// Sends the batch once. The callback always receives an answer. The caller keeps ownership of the batch.
     void append(CheckedBatch batch, Consumer<LeaderAnswer> told) {
         var id = batch.append().id();
         if (!dependencies.relay().tryEnter(rpc)) {
@@ -204,7 +204,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         var problem = Relay.problem(leader, failure);
         List<Told> told = new ArrayList<>();
         synchronized (this) {
-            // A broker that stops ends a stream only when it has answered all that it took from it.
+            // A stopping broker ends a stream only after it has answered every append that it accepted.
             var surelyNot = !everOpen || problem.getReason() == ErrorReason.ERROR_REASON_SHUTTING_DOWN;
             state = State.ENDED;
             for (var entry : inFlight.takeAll()) {
@@ -235,7 +235,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         }
     }
 
-    /// Gives up what the leader is silent about for too long.
+    /// Fails overdue appends, and cancels the stream if it did not open in time.
     private void look() {
         List<Told> told = new ArrayList<>();
         boolean late;
@@ -259,7 +259,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         }
     }
 
-    /// Calls the stream off: what is under way is told that nobody knows of it.
+    /// Cancels the stream. Appends that were already sent fail with an unknown outcome.
     void close() {
         ClientCallStreamObserver<Framed<ProduceRequest>> call;
         synchronized (this) {

@@ -24,7 +24,7 @@ final class ProduceQuota implements AutoCloseable {
     private final Context context = Context.current();
     private final RequestOrigin origin = RequestOrigin.current();
     private final Stream stream;
-    /// More than one only if the stream had asked for them before its client got a quota.
+    /// The waiting appends. There are several only if the stream requested them before its client got a quota.
     private final Deque<Append> appends = new ArrayDeque<>();
 
     private Turn turn = Turn.NOW;
@@ -47,7 +47,7 @@ final class ProduceQuota implements AutoCloseable {
         void fail(Problem problem);
     }
 
-    /// @param drop releases it if it is not served
+    /// @param drop releases the append if it is not served
     record Append(long bytes, Runnable serve, Runnable drop) {}
 
     ProduceQuota(Stream stream) {
@@ -67,7 +67,7 @@ final class ProduceQuota implements AutoCloseable {
         return held;
     }
 
-    /// Returns whether an append has come that the stream has not got yet.
+    /// Returns whether a received append has yet to be handed to the stream.
     synchronized boolean hasAppends() {
         return serving || !appends.isEmpty();
     }

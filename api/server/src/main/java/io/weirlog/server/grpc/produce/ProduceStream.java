@@ -29,14 +29,14 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One Produce stream: takes appends in, within its bounds, and sends each result as soon as it is known.
+/// Serves one Produce stream: accepts appends up to its in-flight limit and sends each result as soon as it is known.
 ///
 /// Requests come one after the other from the call's executor; results come from the partitions' owners. Both meet in
 /// this object's monitor, which is held only to count and to hand a message to the transport.
 final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, OpenStreams.OpenStream {
     private static final int ALIAS_MAX = 1000;
-    /// Of a client with a quota: while it is held back, all that it has under way waits, and each append has a
-    /// deadline.
+    /// The in-flight limit for a client with a quota. It is low because all in-flight appends wait while the client is
+    /// throttled, and each has a deadline.
     private static final int LIMITED_IN_FLIGHT_MAX = 16;
 
     private final NodeFacts facts;
@@ -145,7 +145,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         return !ended;
     }
 
-    /// An append counts for the quota whatever becomes of it: it came over the network.
+    /// Charges an append to the quota regardless of its outcome, because it has used the network.
     private void receive(Framed<ProduceRequest> framed) {
         if (initial != null && (quota.isHeld() || quota.isLimited())) {
             long bytes = framed.payload().length()
@@ -187,8 +187,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         expect(appender.submit(order, way, result -> onResult(correlationId, begunNanos, result)));
     }
 
-    /// Expects results before the append goes anywhere. Once the stream has ended nothing is taken: who is told
-    /// that the broker stops knows that it has appended nothing of what it has not answered.
+    /// Registers an append before it is submitted, or returns false if the stream has ended. A client that gets the
+    /// shutdown error therefore knows that its unanswered appends were not written.
     private synchronized boolean take() {
         if (!ended) {
             expected.submitting();
@@ -196,7 +196,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         return !ended;
     }
 
-    /// The name that the append gives, or gave its alias before.
+    /// Returns the append's topic name, and registers or resolves its alias. Returns null for an unknown or invalid
+    /// alias.
     private @Nullable String topicOf(ProduceAppend append) {
         var alias = append.getTopicAlias();
         if (alias == 0) {
@@ -248,9 +249,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         CallerRunsExecutor.afterwards(this::requestOwed);
     }
 
-    /// Asks for as many requests as were answered, unless the client has stopped reading the answers. Not in the
-    /// monitor, nor within a partition's turn: on the network's own thread the next request comes before the asking
-    /// returns.
+    /// Requests one more message for each answered request, unless the client has stopped reading. Must not run inside
+    /// the monitor or a shard's turn: on the network thread, the next request is delivered before this method returns.
     private void requestOwed() {
         var owed = takeOwed();
         if (owed > 0) {
@@ -305,7 +305,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         }
     }
 
-    /// A client that does not read has no use for more to read.
+    /// Sends a heartbeat on an idle stream, unless the client has stopped reading.
     @Override
     public synchronized void heartbeat() {
         if (initial != null && !sentSinceHeartbeat && responses.isReady()) {

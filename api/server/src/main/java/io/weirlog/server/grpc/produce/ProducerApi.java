@@ -42,13 +42,13 @@ public final class ProducerApi implements AutoCloseable {
     private final Appender own;
     private final ProducerInits inits;
     private final LocalAppends local;
-    /// Empty where other brokers call.
+    /// Empty in the service that other brokers call.
     private final Optional<ProduceForwarder.Dependencies> forwarding;
     /// Shared by all Append calls.
     private final Optional<ProduceForwarder> singles;
     private final RequestMonitor monitor;
 
-    /// @param relay the way to other leaders; empty where other brokers call: what they send goes no further
+    /// @param relay forwards to other leaders; empty in the service that other brokers call, which never forwards
     public ProducerApi(
             NodeFacts facts,
             OpenStreams openStreams,
@@ -65,7 +65,7 @@ public final class ProducerApi implements AutoCloseable {
                 topics,
                 settings,
                 appends,
-                // What another broker sends is of many clients, which have their shares there.
+                // Forwarded appends mix many clients, whose memory shares the forwarding broker enforces.
                 () -> relay.map(_ -> RequestOrigin.current().client()));
         this.own = new Appender(topics, settings, appends, Optional::empty);
         this.monitor = monitor;
@@ -94,7 +94,7 @@ public final class ProducerApi implements AutoCloseable {
                         responses);
     }
 
-    /// Must run in the stream's call, with which its links end.
+    /// Must run in the stream's gRPC context, so that the route's links end with the call.
     private AppendRoute streamRoute(String clientId) {
         return forwarding.isPresent()
                 ? new ProduceForwarder(local, forwarding.get(), RelayedRpc.PRODUCE, clientId, Context.current())

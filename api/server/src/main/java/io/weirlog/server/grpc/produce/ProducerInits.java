@@ -14,10 +14,9 @@ import io.weirlog.wire.Problems;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// Answers producers that ask who they are.
+/// Serves InitProducer, which assigns producer ids and epochs.
 ///
-/// The next epoch of an id is the one that its owner names, plus one: nothing is kept of it, so that a request that is
-/// sent again gets the same answer.
+/// The next epoch of an id is the epoch in the request plus one. It is not stored, so a retry gets the same answer.
 final class ProducerInits {
     private final ProducerIds ids;
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Makes a batch of plain records, as far as the topic's settings allow them. Such a batch needs no check any more.
+/// Checks plain records against the topic's settings and encodes them into a batch, which needs no further validation.
 public final class RecordEncoder {
     private final LogConfig config;
     private final long nowMillis;
@@ -36,7 +36,7 @@ public final class RecordEncoder {
         record Refused(Problem problem) implements Encoded {}
     }
 
-    /// @param batch empty, with its compression and its producer's numbers
+    /// @param batch an empty builder whose compression and producer fields are already set
     Encoded encode(List<Record> records, RecordBatchBuilder batch) {
         for (var record : records) {
             var problem = sizeProblem(record, batch).or(() -> problem(record));
@@ -94,7 +94,7 @@ public final class RecordEncoder {
                         + ", farther from now than message.timestamp.before.max.ms or after.max.ms allow");
     }
 
-    /// Some put nanoseconds where seconds belong: no calendar goes that far.
+    /// Formats a timestamp. It can exceed the range of `Instant` if a client puts nanoseconds in the seconds field.
     private static String text(Timestamp timestamp) {
         var seconds = timestamp.getSeconds();
         return seconds > Instant.MIN.getEpochSecond() && seconds < Instant.MAX.getEpochSecond()

@@ -12,12 +12,12 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 
-/// What another broker's answer to an append means, and what is said in its place where it gives none.
+/// Classifies a leader's answers to forwarded appends, and creates substitutes when the leader does not answer.
 final class RelayedAnswers {
     private final TopicLookup topics;
     private final BrokerId leader;
 
-    /// @param leader to whom the appends are sent
+    /// @param leader the broker that the appends are sent to
     RelayedAnswers(TopicLookup topics, BrokerId leader) {
         this.topics = topics;
         this.leader = leader;
@@ -39,7 +39,7 @@ final class RelayedAnswers {
         return withLeader(id, AppendAnswers.notAppended(id.partition(), problem));
     }
 
-    /// The link has ended, or does not open.
+    /// Returns the answer for an append that was not sent because the link has ended or did not open.
     LeaderAnswer silent(TopicPartition id, String cause) {
         return notAppended(id, ServerProblems.leaderSilent(leader, cause));
     }
@@ -48,7 +48,7 @@ final class RelayedAnswers {
         return withLeader(id, AppendAnswers.unknown(id.partition(), problem));
     }
 
-    /// It was sent, and the leader has not answered in time.
+    /// Returns the answer for an append that was sent but not answered in time.
     LeaderAnswer overdue(TopicPartition id) {
         return unknown(
                 id,

@@ -13,7 +13,7 @@ import java.util.Optional;
 record Sequence(long producerId, short epoch, int base) {
     private static final int CLIENT_ID_CHARS_MAX = 250;
 
-    /// What is wrong with the numbers that a client gives.
+    /// Returns the first validation error in a client's producer fields, if any.
     static Optional<String> mistake(ProducerSequence given) {
         var named = !given.getClientId().isEmpty();
         String message = null;
@@ -31,7 +31,7 @@ record Sequence(long producerId, short epoch, int base) {
         return Optional.ofNullable(message);
     }
 
-    /// @param given without mistakes
+    /// @param given must have passed validation
     static Sequence of(ProducerSequence given) {
         return new Sequence(
                 given.getClientId().isEmpty() ? given.getProducerId() : idOf(given.getClientId()),
@@ -43,8 +43,8 @@ record Sequence(long producerId, short epoch, int base) {
         batch.producer(producerId, epoch, base);
     }
 
-    /// Of 2⁶² ids, far from those that are given out one by one: that two names in use get the same one is as good as
-    /// impossible.
+    /// Hashes a client id to one of 2⁶² producer ids above the sequentially assigned range. A collision between two
+    /// names in use is practically impossible.
     private static long idOf(String clientId) {
         try {
             var digest = MessageDigest.getInstance("SHA-256").digest(clientId.getBytes(StandardCharsets.UTF_8));
