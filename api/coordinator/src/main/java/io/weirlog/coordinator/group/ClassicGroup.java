@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
-/// A group in which one member, the leader, assigns: Kafka's classic protocol. Members join. Once all have, a
-/// generation begins, and the leader is told who they are. Each then asks for its assignment, and gets it when the
-/// leader has sent all of them. What they assign is theirs: the coordinator sees bytes.
+/// A group of Kafka's classic protocol, in which one member, the leader, computes the assignment. Once all members have
+/// joined, a generation begins and the leader receives the member list. Each member then requests its assignment, and
+/// gets it when the leader has sent them all. The coordinator treats assignments as opaque bytes.
 ///
 /// | From | Event | To |
 /// |---|---|---|
@@ -24,13 +24,13 @@ import java.util.TreeSet;
 /// | `COMPLETING_REBALANCE` | the leader sends the assignments | `STABLE` |
 /// | `COMPLETING_REBALANCE`, `STABLE` | see below | `PREPARING_REBALANCE` |
 ///
-/// Members join again when one comes, goes or says something new, when the leader joins again, and when one has not
-/// asked for its assignment in time.
+/// A rebalance starts when a member joins, leaves or changes its protocols, when the leader rejoins, or when a member
+/// does not request its assignment in time.
 ///
-/// Members are in no log, so they need no feature level. The generation is: as the epoch of [GroupMeta], so that no
-/// later coordinator uses it again (G3), and one that finds a group in a generation knows that it had members. They
-/// come again under their ids, and go on as they are until all have come ([JoinPhase]). Until the next generation
-/// begins, whoever names the last one counts as a member, so that nobody loses what it has read and not committed yet.
+/// Members are not persisted, so they need no feature level. The generation is persisted as the epoch of [GroupMeta],
+/// so a later coordinator never reuses it (G3) and knows that the group had members. These return under their ids and
+/// keep their assignments until all are back ([JoinPhase]). Until the next generation begins, any client that names the
+/// last one counts as a member, so that it can still commit its progress.
 final class ClassicGroup {
     private final GroupId id;
     private final String creator;
@@ -39,7 +39,7 @@ final class ClassicGroup {
     private final Rules rules;
     private final ClassicMembers members;
     private final JoinPhase joinPhase;
-    /// Who was told of the present generation and has not asked for its assignment.
+    /// The members that have joined the current generation but not yet requested their assignment.
     private final NavigableSet<MemberId> toSync = new TreeSet<>();
 
     private State state = State.EMPTY;
@@ -60,7 +60,8 @@ final class ClassicGroup {
         joinPhase = new JoinPhase(config, members);
     }
 
-    /// To be called first where the log says that the group had members.
+    /// Starts waiting for the previous coordinator's members. Call it first if the log shows that the group had
+    /// members.
     void awaitReturn(Moment now) {
         generation = meta().epoch();
         state = State.PREPARING_REBALANCE;
@@ -116,9 +117,9 @@ final class ClassicGroup {
         return rebalanceReason;
     }
 
-    /// Who has still to join again, while that is waited for.
+    /// Describes the progress of the current join phase.
     ///
-    /// @param namedMax so many are named
+    /// @param namedMax the maximum number of missing members to list
     GroupDelay.Joining joining(int namedMax, Moment now) {
         return new GroupDelay.Joining(
                 rebalanceReason,
@@ -141,12 +142,12 @@ final class ClassicGroup {
         return joinPhase.isReturning();
     }
 
-    /// Whether a member that asks has to join again.
+    /// Returns whether heartbeat responses must ask members to rejoin.
     boolean callsMembers(Moment now) {
         return state == State.PREPARING_REBALANCE && !joinPhase.awaitsReturn(now);
     }
 
-    /// Whether the group belongs to classic members, or may as far as its coordinator knows.
+    /// Returns whether the group has classic members, or still waits for those of the previous coordinator.
     boolean isLiving() {
         return isReturning() || !members.isEmpty();
     }
@@ -156,7 +157,7 @@ final class ClassicGroup {
         joinPhase.newcomer(now);
     }
 
-    /// One that the last coordinator had has come, or will not come any more.
+    /// Records that a member of the previous coordinator has returned or left.
     void returned(MemberId member, Moment now) {
         joinPhase.returned(member, now);
     }
@@ -200,7 +201,8 @@ final class ClassicGroup {
         rebalance(reason, changes);
     }
 
-    /// Why this is no member in the present generation; empty if it is, and has been heard of.
+    /// Returns a refusal unless the sender is a member of the current generation, whose session is then renewed. After
+    /// a coordinator change, it also registers a returning member.
     Optional<GroupReply.Refused> stranger(ClassicRequest.Ref ref, Moment now) {
         var replaced = replaced(ref.member(), ref.instance());
         if (replaced.isPresent()) {
@@ -230,12 +232,12 @@ final class ClassicGroup {
         return refused;
     }
 
-    /// Has all members join again, unless they do already.
+    /// Starts a rebalance, unless the members are already rejoining.
     void rebalance(String reason, Changes changes) {
         if (state == State.PREPARING_REBALANCE) {
             return;
         }
-        // Those who wait for an assignment will get none.
+        // Fail the pending SyncGroup requests.
         members.all().forEach(member -> member.answer(ClassicRefusals.rebalancing(id), changes));
         toSync.clear();
         joinPhase.begin(state == State.EMPTY, changes.now());
@@ -243,7 +245,7 @@ final class ClassicGroup {
         rebalanceReason = reason;
     }
 
-    /// A member asks for its assignment, which waits for the leader's. Empty if the answer does, too.
+    /// Handles SyncGroup. Returns empty if the reply is deferred to the leader's assignments.
     Optional<GroupReply> sync(RequestNumber requestNumber, ClassicRequest.Sync sync, Changes changes) {
         if (state == State.PREPARING_REBALANCE) {
             return Optional.of(ClassicRefusals.rebalancing(id));
@@ -273,7 +275,7 @@ final class ClassicGroup {
                 : 0;
     }
 
-    /// A member that the leader left out has nothing.
+    /// Distributes the leader's assignments. A member that the leader omitted gets an empty one.
     private void assign(Map<MemberId, OpaqueBytes> assignments, Changes changes) {
         state = State.STABLE;
         for (var member : members.all()) {
@@ -283,7 +285,7 @@ final class ClassicGroup {
     }
 
     Optional<GroupReply.Refused> leave(ClassicRequest.Leaver leaver, Changes changes) {
-        // One that was expected, by this coordinator or since the last one had it, need not come.
+        // Stop waiting for a pending member, or for a member of the previous coordinator.
         if (leaver.member().filter(members::expectNoMore).isPresent()) {
             return Optional.empty();
         }
@@ -310,7 +312,7 @@ final class ClassicGroup {
         return refused;
     }
 
-    /// Time has passed.
+    /// Removes the members whose session or SyncGroup deadline has expired.
     void tick(Changes changes) {
         var now = changes.now();
         members.forgetOverdue(now);
@@ -321,7 +323,7 @@ final class ClassicGroup {
         }
     }
 
-    /// To be called after everything that happens: goes on as far as that allows.
+    /// Makes the state transitions that are now possible. Call it after the group has changed.
     void settle(Changes changes) {
         if (state == State.PREPARING_REBALANCE && joinPhase.isOver(changes.now())) {
             endJoining(changes);
@@ -331,12 +333,12 @@ final class ClassicGroup {
         }
     }
 
-    /// When whoever has not asked for its assignment is removed.
+    /// Returns the time at which members that have not requested their assignment are removed.
     private long syncEndMillis() {
         return toSync.isEmpty() ? Long.MAX_VALUE : generationSinceMillis + joinPhase.rebalanceMillis();
     }
 
-    /// Goes on with those who have joined, and with static members, which may be away for a while.
+    /// Ends the join phase. Keeps the members that have joined, and static members, which may be absent for a while.
     private void endJoining(Changes changes) {
         var now = changes.now();
         members.those(member -> !member.isJoining()
@@ -383,7 +385,7 @@ final class ClassicGroup {
         return joined(member, leader.orElse(member.id()), isAssigned);
     }
 
-    /// @param named as the leader, which alone is told who the members are
+    /// @param named the member to report as the leader; only the leader receives the member list
     GroupReply joined(ClassicMember member, MemberId named, boolean isAssigned) {
         var all = named.equals(member.id()) ? members.introduced(protocol) : List.<ClassicReply.JoinedMember>of();
         return new GroupReply.Classic(new ClassicReply.Joined(
@@ -394,7 +396,7 @@ final class ClassicGroup {
         return new GroupReply.Classic(new ClassicReply.Synced(members.protocolType(), protocol, member.assignment()));
     }
 
-    /// When something has to be done if nothing happens.
+    /// Returns the group's next deadline.
     long dueAtMillis() {
         var due = Math.min(members.dueAtMillis(), syncEndMillis());
         return state == State.PREPARING_REBALANCE ? Math.min(due, joinPhase.endMillis()) : due;

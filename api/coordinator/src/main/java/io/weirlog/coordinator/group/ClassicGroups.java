@@ -54,7 +54,7 @@ final class ClassicGroups {
         return living(id).map(group -> group.members().size()).orElse(0);
     }
 
-    /// Whether a member reads the topic, as far as that can be told.
+    /// Returns whether any member subscribes to the topic or has an unknown subscription.
     boolean mayRead(GroupId id, String topic) {
         return living(id)
                 .flatMap(group -> group.members().first(member -> {
@@ -64,7 +64,7 @@ final class ClassicGroups {
                 .isPresent();
     }
 
-    /// Refuses whoever needs a group without members, as long as those of the last coordinator may come again.
+    /// Refuses an operation that needs an empty group while members of the previous coordinator may still return.
     Optional<GroupReply.Refused> unsure(GroupId id) {
         return living(id)
                 .filter(group -> group.members().isEmpty())
@@ -96,7 +96,7 @@ final class ClassicGroups {
         }
     }
 
-    /// The group goes on as far as what happened allows.
+    /// Advances the group's state and updates its deadline.
     private void settle(ClassicGroup group, Changes changes) {
         group.settle(changes);
         schedule(group);
@@ -117,7 +117,7 @@ final class ClassicGroups {
         deadlines.set(id, group.dueAtMillis());
     }
 
-    /// The answer, or empty if it waits.
+    /// Handles JoinGroup. Returns empty if the reply is deferred.
     Optional<GroupReply> join(RequestNumber requestNumber, ClassicRequest.Join join, Changes changes) {
         var id = join.group();
         if (hasOtherMembers(id)) {
@@ -169,8 +169,8 @@ final class ClassicGroups {
                 .orElseGet(GroupReply.Done::new);
     }
 
-    /// Why the member may not commit; empty if it may. It may until the next generation has begun: it commits what it
-    /// has read before it joins again.
+    /// Returns a refusal if the member may not commit. Commits are allowed until the next generation begins, because a
+    /// member commits its progress before it rejoins.
     ///
     /// @param inTransaction as in Kafka, such a commit does not wait for the assignments: producers would fail
     Optional<GroupReply> commitRefusal(ClassicRequest.Ref member, GroupId id, boolean inTransaction, Changes changes) {
@@ -186,7 +186,7 @@ final class ClassicGroups {
                 changes);
     }
 
-    /// What the group answers to a member, or that this is none in its present generation.
+    /// Applies `question` to the group, or refuses a sender that is not a member of the current generation.
     private Optional<GroupReply> askAs(
             ClassicRequest.Ref member,
             GroupId id,
@@ -198,8 +198,8 @@ final class ClassicGroups {
         }
         var stranger = group.get().stranger(member, changes.now());
         var answer = stranger.isPresent() ? stranger.<GroupReply>map(refused -> refused) : question.apply(group.get());
-        // Not settled: what the member commits belongs before the next generation, even if that is due. Nor is anything
-        // due earlier because a member was heard of, unless it was not known.
+        // Do not settle here: the member's commit must precede the next generation, even if that is due. A request can
+        // only bring the deadline forward if it comes from a returning member.
         if (group.get().isReturning()) {
             schedule(group.get());
         }

@@ -5,7 +5,7 @@ import io.weirlog.coordinator.group.ClassicReply.State;
 import io.weirlog.coordinator.group.ClassicRequest.IdSource;
 import java.util.Optional;
 
-/// Somebody joins a classic group.
+/// Handles one JoinGroup request of a classic group.
 final class ClassicJoin {
     private final ClassicGroup group;
     private final ClassicMembers members;
@@ -54,7 +54,7 @@ final class ClassicJoin {
         return enter();
     }
 
-    /// One that was given its id, or that comes again to a new coordinator.
+    /// Handles a client that joins with the id that it was just given, or that returns after a coordinator change.
     private Optional<GroupReply> withId() {
         var id = join.member();
         var instance = join.metadata().instance();
@@ -92,7 +92,7 @@ final class ClassicJoin {
         var saysTheSame = member.metadata().protocols().equals(join.metadata().protocols());
         member.says(join.metadata());
         group.storeSession(join.metadata(), changes);
-        // A leader that has assigned joins again when topics have changed, of which its metadata say nothing.
+        // The leader of a stable group rejoins when topics have changed, which its member metadata do not show.
         var goesOn = saysTheSame
                 && switch (group.state()) {
                     case COMPLETING_REBALANCE -> true;
@@ -100,7 +100,7 @@ final class ClassicJoin {
                     case EMPTY, PREPARING_REBALANCE, DEAD -> false;
                 };
         if (goesOn) {
-            // Its answer was lost.
+            // The member missed the previous response, so repeat it.
             member.heard(changes.now());
             member.assign(rules.keptAssignment(member.assignment()));
             return Optional.of(group.joined(member, false));
@@ -110,18 +110,20 @@ final class ClassicJoin {
         return Optional.empty();
     }
 
-    /// The next process of a static member. Where it wants what the one before wanted, the others go on undisturbed.
+    /// Replaces a static member with its new process. A stable group does not rebalance if the subscription and the
+    /// chosen protocol stay the same.
     private Optional<GroupReply> inPlaceOf(ClassicMember former) {
         var formerLeader = group.isLeader(former.id());
         var next =
                 former.successor(join.member(), join.metadata(), changes.now().monotonicMillis());
         group.replace(former, next, changes);
-        // The bytes differ: they may say in which generation the process was.
+        // Compare the topics, not the metadata bytes, which may contain the process's generation.
         var wantsTheSame = former.metadata().topics().equals(next.metadata().topics());
         if (group.state() == State.STABLE
                 && wantsTheSame
                 && members.chooseProtocol().equals(group.protocol())) {
-            // A leader that cannot be told that it need not assign is told that another one leads.
+            // If the leader's client cannot skip the assignment, name the old member id as leader so that it does not
+            // assign.
             return Optional.of(
                     formerLeader && !join.maySkipAssignment()
                             ? group.joined(next, former.id(), false)

@@ -14,9 +14,9 @@ final class ClassicMember {
     private ClassicMetadata metadata;
     private long metadataBytes;
     private OpaqueBytes assignment = OpaqueBytes.EMPTY;
-    /// The one request that is not answered yet. While it waits, the client sends no heartbeats, and none are missed.
+    /// The member's pending request. The client sends no heartbeats meanwhile, so the session timeout is suspended.
     private Optional<Waiting> waiting = Optional.empty();
-    /// Whether it was ever told of a generation. Before, nobody knows whether its client is still there.
+    /// Whether the member has ever been part of a generation. Until then, its client may have vanished unnoticed.
     private boolean isIntroduced;
     private long heardAtMillis;
     private final SessionExpiry sessionExpiry;
@@ -36,10 +36,10 @@ final class ClassicMember {
         sessionExpiry = new SessionExpiry(nowMillis);
     }
 
-    /// One of whom this coordinator knows nothing but that it was a member before. It has to join again.
+    /// Creates a placeholder for a member of the previous coordinator. Its metadata are unknown until it rejoins.
     ///
-    /// @param sessionMillis the longest of its generation: that may be its own
-    /// @param rebalanceMillis as long as any member may take: it may have asked for that
+    /// @param sessionMillis the longest session timeout of its generation, since its own is unknown
+    /// @param rebalanceMillis the maximum rebalance timeout, since its own is unknown
     static ClassicMember returning(
             MemberId id, Optional<InstanceId> instance, int sessionMillis, int rebalanceMillis, long nowMillis) {
         var metadata = new ClassicMetadata(instance, "", "", sessionMillis, rebalanceMillis, "", List.of(), Set.of());
@@ -69,12 +69,12 @@ final class ClassicMember {
         metadataBytes = Footprints.classicMember(id, now);
     }
 
-    /// Whether it has told this coordinator what it can do.
+    /// Returns whether the member has sent its protocols to this coordinator.
     boolean isKnown() {
         return !metadata.protocols().isEmpty();
     }
 
-    /// What the leader has to know of it.
+    /// Returns the member's metadata for the protocol, which the leader needs to assign.
     OpaqueBytes protocolMetadata(String protocol) {
         return metadata.protocols().stream()
                 .filter(one -> one.name().equals(protocol))
@@ -96,7 +96,7 @@ final class ClassicMember {
         return metadataBytes;
     }
 
-    /// What it makes the coordinator keep in memory.
+    /// Returns the member's estimated heap size, including its assignment.
     long bytes() {
         return metadataBytes + assignment.size();
     }
@@ -109,12 +109,12 @@ final class ClassicMember {
         return waiting.filter(one -> one.what == what).isPresent();
     }
 
-    /// Its Join waits for the next generation.
+    /// Holds the member's JoinGroup request until the next generation begins.
     void awaitGeneration(RequestNumber requestNumber, Changes changes) {
         await(new Waiting(For.GENERATION, requestNumber), changes);
     }
 
-    /// Its Sync waits for the leader's.
+    /// Holds the member's SyncGroup request until the leader sends the assignments.
     void awaitAssignment(RequestNumber requestNumber, Changes changes) {
         await(new Waiting(For.ASSIGNMENT, requestNumber), changes);
     }
@@ -125,13 +125,13 @@ final class ClassicMember {
         heard(changes.now());
     }
 
-    /// A generation has begun, for which it waited.
+    /// Answers the pending JoinGroup request at the start of a generation.
     void beginGeneration(GroupReply reply, Changes changes) {
         isIntroduced = true;
         answer(reply, changes);
     }
 
-    /// Answers the request that waits, if there is one: from now on the client is heard of again.
+    /// Answers the pending request, if any, and then restarts the session timeout.
     void answer(GroupReply reply, Changes changes) {
         waiting.ifPresent(one -> {
             changes.answer(one.requestNumber, reply);
@@ -148,7 +148,7 @@ final class ClassicMember {
         return now.monotonicMillis() - heardAtMillis;
     }
 
-    /// When to look whether it is still there; empty while it cannot be heard of.
+    /// Returns the time of the next expiry check; empty while the timeout is suspended.
     OptionalLong dueAtMillis() {
         var patience = patienceMillis();
         return patience.isPresent()
@@ -156,7 +156,7 @@ final class ClassicMember {
                 : OptionalLong.empty();
     }
 
-    /// Looks for the member. Returns whether it has been silent for too long.
+    /// Runs an expiry check. Returns whether the member has been silent for too long.
     boolean isGone(Moment now) {
         var patience = patienceMillis();
         return patience.isPresent()

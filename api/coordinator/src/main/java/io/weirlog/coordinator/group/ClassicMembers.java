@@ -22,8 +22,8 @@ final class ClassicMembers {
     /// Ids that clients were given to join with.
     private final NavigableMap<MemberId, Expected> expected = new TreeMap<>();
 
-    /// @param awaitedUntilMillis until when others wait for it
-    /// @param untilMillis until when it may join
+    /// @param awaitedUntilMillis the time until which a rebalance waits for the client
+    /// @param untilMillis the time at which the id expires
     private record Expected(long awaitedUntilMillis, long untilMillis) {}
 
     ClassicMembers(GroupId group, int membersMax) {
@@ -47,7 +47,7 @@ final class ClassicMembers {
         return Optional.ofNullable(members.get(id));
     }
 
-    /// One that is known to be a member.
+    /// Returns a member that must exist.
     ClassicMember existing(MemberId id) {
         return get(id).orElseThrow(() -> new InvariantViolation("member %s is gone".formatted(id)));
     }
@@ -87,14 +87,14 @@ final class ClassicMembers {
         return expected.isEmpty();
     }
 
-    /// When nobody need be waited for any longer who was given an id; empty if nobody was.
+    /// Returns the time until which a rebalance waits for clients that were given an id; empty if there are none.
     OptionalLong awaitedUntilMillis() {
         return expected.values().stream()
                 .mapToLong(Expected::awaitedUntilMillis)
                 .max();
     }
 
-    /// Returns whether it was expected.
+    /// Forgets a pending member id. Returns whether it was pending.
     boolean expectNoMore(MemberId id) {
         return expected.remove(id) != null;
     }
@@ -103,7 +103,7 @@ final class ClassicMembers {
         expected.values().removeIf(one -> one.untilMillis() <= now.monotonicMillis());
     }
 
-    /// Why this is no member; empty if it is.
+    /// Returns a refusal unless the member exists and matches the instance id, if one is given.
     Optional<GroupReply.Refused> stranger(MemberId id, Optional<InstanceId> instance) {
         var member = get(id);
         if (member.isPresent()
@@ -116,7 +116,7 @@ final class ClassicMembers {
                         : ClassicRefusals.unknownMember(group, id.value()));
     }
 
-    /// When something has to be done about one of them if nothing happens.
+    /// Returns the earliest deadline of any member or pending member id.
     long dueAtMillis() {
         var due = expected.values().stream()
                 .mapToLong(Expected::untilMillis)
@@ -137,7 +137,7 @@ final class ClassicMembers {
         members.remove(member.id());
     }
 
-    /// What the leader is told.
+    /// Returns the member list for the leader's JoinGroup response.
     List<ClassicReply.JoinedMember> introduced(String protocol) {
         return members.values().stream()
                 .map(member -> new ClassicReply.JoinedMember(
@@ -163,7 +163,7 @@ final class ClassicMembers {
                         .sum();
     }
 
-    /// How long members are waited for: as long as the slowest may take.
+    /// Returns the longest rebalance timeout of the members.
     int rebalanceMillis() {
         return members.values().stream()
                 .mapToInt(member -> member.metadata().rebalanceMillis())
@@ -179,16 +179,16 @@ final class ClassicMembers {
                 .orElse(0);
     }
 
-    /// What the group is for; empty text while nobody has said it.
+    /// Returns the group's protocol type; an empty string until a member has reported one.
     String protocolType() {
         return first(ClassicMember::isKnown)
                 .map(member -> member.metadata().protocolType())
                 .orElse("");
     }
 
-    /// Whether somebody who says this would have a protocol in common with all others.
+    /// Returns whether these metadata share the protocol type and at least one protocol with all other members.
     ///
-    /// @param self who says it, if it is a member already
+    /// @param self the sender, if it is already a member
     boolean agreeWith(ClassicMetadata metadata, Optional<ClassicMember> self) {
         var others = those(member -> member.isKnown() && !self.equals(Optional.of(member)));
         return !metadata.protocolType().isEmpty()
@@ -205,8 +205,8 @@ final class ClassicMembers {
         return member.metadata().protocols().stream().anyMatch(one -> one.name().equals(protocol));
     }
 
-    /// Each member votes for the first protocol on its list that all know. Of several with as many votes the one that
-    /// comes first with the first member.
+    /// Each member votes for the first protocol on its list that all members support. The first member's preference
+    /// breaks ties.
     String chooseProtocol() {
         var known = first(_ -> true).stream()
                 .flatMap(member -> member.metadata().protocols().stream())

@@ -24,7 +24,7 @@ public record ClassicMetadata(
         String protocolType,
         List<Protocol> protocols,
         Set<String> topics) {
-    /// A way of assigning, and what the leader has to know of the member for it.
+    /// An assignment protocol, and the member's metadata that the leader needs for it.
     public record Protocol(String name, OpaqueBytes metadata) {}
 
     public ClassicMetadata {

@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.group;
 
-/// What members of classic groups are refused with.
+/// Builds the refusals for members of classic groups.
 final class ClassicRefusals {
     private ClassicRefusals() {}
 
@@ -55,7 +55,7 @@ final class ClassicRefusals {
                 GroupError.LIMIT_REACHED, "group '%s' takes no more members: stop some first".formatted(group));
     }
 
-    /// What happened, and what the client said about it.
+    /// Appends the client's reason, if any, to the cause of a rebalance. A long reason is truncated.
     static String because(String what, String said) {
         return said.isEmpty()
                 ? what

@@ -3,17 +3,17 @@ package io.weirlog.coordinator.group;
 import java.util.List;
 import java.util.Optional;
 
-/// What requests to classic groups are answered with, beside what all groups answer.
+/// The replies that are specific to classic groups.
 public sealed interface ClassicReply {
-    /// To Join: the group expects the client to join again with this id.
+    /// Answers Join: the group expects the client to join again with this id.
     record ConfirmId(MemberId member) implements ClassicReply {}
 
-    /// To Join: a generation has begun.
+    /// Answers Join: a generation has begun.
     ///
-    /// @param protocol which all members know
-    /// @param leader who assigns
+    /// @param protocol the chosen protocol, which all members support
+    /// @param leader the member that computes the assignment
     /// @param members all of them for the leader, nobody for the others
-    /// @param isAssigned for a leader that came back: everyone has an assignment already, it must not make one
+    /// @param isAssigned true if a returning leader must skip the assignment, because all members already have one
     record Joined(
             MemberId member,
             int generation,
@@ -31,12 +31,12 @@ public sealed interface ClassicReply {
     /// @param metadata of the member for the protocol that was chosen
     record JoinedMember(MemberId member, Optional<InstanceId> instance, OpaqueBytes metadata) {}
 
-    /// To Sync.
+    /// Answers Sync.
     ///
     /// @param assignment as the leader made it; empty if it made none for the member
     record Synced(String protocolType, String protocol, OpaqueBytes assignment) implements ClassicReply {}
 
-    /// To Leave: one for each, in the request's order; empty where it is done.
+    /// Answers Leave with one result per member, in request order. An empty result means success.
     record Left(List<Optional<GroupReply.Refused>> results) implements ClassicReply {
         public Left {
             results = List.copyOf(results);
@@ -51,7 +51,7 @@ public sealed interface ClassicReply {
         /// The leader assigns.
         COMPLETING_REBALANCE,
         STABLE,
-        /// Nobody is in it or expected: nothing is left but what the log has.
+        /// The group has no members and no pending member ids. Only its records in the log remain.
         DEAD
     }
 

@@ -4,32 +4,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What can be asked of a classic group: one whose members choose a leader that assigns, as Kafka's clients do with
-/// JoinGroup and SyncGroup. Refusals are [GroupReply.Refused]; each request says what else it is answered with.
+/// A request to a classic group, whose leader computes the assignment through JoinGroup and SyncGroup. Any request may
+/// get [GroupReply.Refused]. Each request's comment names its other replies.
 public sealed interface ClassicRequest {
     GroupId group();
 
     /// A member in one generation of its group.
     ///
-    /// @param instance of a static member: lets it be told that another process has taken its place
+    /// @param instance the instance id of a static member, used to detect that another process has replaced it
     record Ref(MemberId member, int generation, Optional<InstanceId> instance) {}
 
     /// Where the id of a member that joins comes from.
     enum IdSource {
         /// The client named it.
         CLIENT,
-        /// The client named none, and takes the one that was drawn for it.
+        /// The client sent no id and accepts a generated one.
         DRAWN,
-        /// The same, and the client can be asked to join again with it, so that a lost answer leaves no member behind
-        /// that nobody is (KIP-394). Static members are not asked.
+        /// As `DRAWN`, but the client can be asked to rejoin with the id, so that a lost response leaves no orphaned
+        /// member (KIP-394). Static members are not asked.
         DRAWN_TO_CONFIRM
     }
 
-    /// Joins, or is there for the next generation. [ClassicReply.Joined], once that begins, or
+    /// Joins or rejoins the group. The reply is [ClassicReply.Joined] once the next generation begins, or
     /// [ClassicReply.ConfirmId].
     ///
-    /// @param member an id that is drawn is like no other, whatever ids and names clients choose
-    /// @param reason for people; may be empty
+    /// @param member a generated id is unique, whatever ids and names clients choose
+    /// @param reason human-readable; may be empty
     /// @param maySkipAssignment whether the client understands [ClassicReply.Joined#isAssigned] (KIP-814)
     record Join(
             GroupId group,
@@ -42,8 +42,8 @@ public sealed interface ClassicRequest {
 
     /// Asks for the member's assignment. [ClassicReply.Synced], once the leader has sent all of them.
     ///
-    /// @param protocolType given, it must be the group's
-    /// @param protocol given, it must be the one that the group has chosen
+    /// @param protocolType if present, it must be the group's
+    /// @param protocol if present, it must be the one that the group has chosen
     /// @param assignments from the leader; empty from all others
     record Sync(
             GroupId group,
@@ -57,7 +57,7 @@ public sealed interface ClassicRequest {
         }
     }
 
-    /// Says that a member is there. [GroupReply.Done].
+    /// Renews a member's session. The reply is [GroupReply.Done].
     record Heartbeat(GroupId group, Ref member) implements ClassicRequest {}
 
     /// Removes members. [ClassicReply.Left].
@@ -67,15 +67,16 @@ public sealed interface ClassicRequest {
         }
     }
 
-    /// @param member empty: whoever has the instance id, which is how tools remove static members
-    /// @param reason for people; may be empty
+    /// @param member if empty, the instance id selects the member; tools remove static members this way
+    /// @param reason human-readable; may be empty
     record Leaver(Optional<MemberId> member, Optional<InstanceId> instance, String reason) {}
 
     /// Commits offsets by Kafka's rules: the member need not own the partitions. [GroupReply.PartitionResults].
     ///
-    /// @param by empty: by nobody. Only groups without members take that, unless it is in a transaction: older
-    ///     clients do not say there who they are. A group without members takes a negative generation for nobody
-    /// @param transaction given, the offsets are committed together with it
+    /// @param by the committing member. It may be empty only if the group has no members or the commit is
+    ///     transactional, since older clients omit it there. A group without members treats a negative generation as
+    ///     empty
+    /// @param transaction if present, the offsets are committed together with it
     record Commit(
             GroupId group,
             Optional<Ref> by,

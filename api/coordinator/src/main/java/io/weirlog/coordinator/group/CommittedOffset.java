@@ -5,13 +5,13 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/// Where a group reads on in one partition.
+/// The position at which a group resumes reading one partition.
 ///
 /// @param nextOffset negative only from Kafka clients: [#LATEST], [#EARLIEST], or else no position at all
 /// @param leaderEpoch of the last record read
-/// @param metadataIndex of the metadata that the topic was found in: only newer ones can tell that it is gone
-/// @param request that stored it, if that has an id
-/// @param previous the offset before, of one that was set and not committed
+/// @param metadataIndex the index of the metadata that contained the topic; only newer metadata can prove its deletion
+/// @param request the id of the request that stored the offset, if it had one
+/// @param previous the replaced offset, recorded only by `SetOffsets`
 public record CommittedOffset(
         long nextOffset,
         OptionalInt leaderEpoch,
@@ -25,7 +25,7 @@ public record CommittedOffset(
     /// Kafka clients commit it to continue at the start of the partition.
     public static final long EARLIEST = -2;
 
-    /// The same, committed at another time.
+    /// Returns a copy with another commit time.
     CommittedOffset at(long otherCommitMillis) {
         return new CommittedOffset(nextOffset, leaderEpoch, note, otherCommitMillis, metadataIndex, request, previous);
     }

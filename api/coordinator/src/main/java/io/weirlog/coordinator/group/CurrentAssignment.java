@@ -6,13 +6,13 @@ import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// What a member may own. The numbers are the member epochs in which the partitions became the member's: a commit of an
-/// earlier epoch is about a former ownership (G3).
+/// The partitions that a member may own, each mapped to the member epoch in which it was assigned. A commit with an
+/// earlier epoch refers to a previous ownership (G3).
 ///
-/// @param epoch rises with every change of `assigned`, so that a heartbeat tells by it which assignment it knows
-/// @param joinEpoch in which this life of the member began: earlier epochs are fenced
-/// @param assigned what it may own
-/// @param revoking what it may own no longer, until it says that it does not: nobody else gets it before (G1)
+/// @param epoch rises with every change of `assigned`, so a heartbeat's epoch identifies the assignment that it knows
+/// @param joinEpoch the epoch in which this incarnation of the member joined; earlier epochs are fenced
+/// @param assigned the partitions that the member may own
+/// @param revoking the partitions that the member must release; no other member gets them until it has (G1)
 public record CurrentAssignment(
         int epoch,
         int joinEpoch,
@@ -25,12 +25,12 @@ public record CurrentAssignment(
         revoking = Collections.unmodifiableNavigableMap(new TreeMap<>(revoking));
     }
 
-    /// The member as it joins, with nothing.
+    /// Returns the empty assignment of a new member.
     static CurrentAssignment joined(int epoch) {
         return new CurrentAssignment(epoch, epoch, new TreeMap<>(), new TreeMap<>());
     }
 
-    /// The same partitions for a new life of the member: what the life before knows of them counts no more.
+    /// Returns the same partitions for a new incarnation of the member, and fences the epochs of the previous one.
     CurrentAssignment rejoined(int newEpoch) {
         return new CurrentAssignment(newEpoch, newEpoch, since(assigned, newEpoch), since(revoking, newEpoch));
     }
@@ -39,7 +39,7 @@ public record CurrentAssignment(
         return new CurrentAssignment(epoch, joinEpoch, assigned, left);
     }
 
-    /// Whether a message that names this epoch comes from this life of the member.
+    /// Whether a message that names this epoch comes from the current incarnation of the member.
     boolean isOfThisLife(int memberEpoch) {
         return memberEpoch >= joinEpoch && memberEpoch <= epoch;
     }

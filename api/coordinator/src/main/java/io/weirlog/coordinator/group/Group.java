@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One group as its records make it. The maps are independent of each other, as the keys in the log are: in a compacted
-/// log the record of a member may come after that of its assignment.
+/// The state of one group, built from its records. The maps are independent of each other, as the keys in the log are:
+/// in a compacted log the record of a member may come after that of its assignment.
 final class Group {
     private final GroupId id;
     private Optional<GroupMeta> meta = Optional.empty();
@@ -24,17 +24,17 @@ final class Group {
     private final NavigableMap<MemberId, NavigableSet<TopicPartition>> targets = new TreeMap<>();
     private final NavigableMap<MemberId, CurrentAssignment> currents = new TreeMap<>();
     private final NavigableMap<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
-    /// By the producer whose transaction commits them, or does not.
+    /// The offsets of open transactions, by producer id.
     private final NavigableMap<Long, NavigableMap<TopicPartition, PendingOffset>> pending = new TreeMap<>();
     private final NavigableMap<InstanceId, MemberId> instances = new TreeMap<>();
-    /// Who has each partition, acknowledged revocations excepted; for lookups only, since it has no order.
+    /// The owner of each partition, until it acknowledges a revocation. Unordered, so use it only for lookups.
     private final Map<TopicPartition, MemberId> owners = new HashMap<>();
-    /// Who should have each partition; for lookups only, too.
+    /// The target owner of each partition. Unordered, so use it only for lookups.
     private final Map<TopicPartition, MemberId> heirs = new HashMap<>();
 
-    /// Of the group's own record and its committed offsets.
+    /// The heap size of the group's own record and its committed offsets.
     private long lastingBytes;
-    /// Of members and pending offsets.
+    /// The heap size of members and pending offsets.
     private long transientBytes;
 
     Group(GroupId id) {
@@ -84,12 +84,12 @@ final class Group {
         return target == null ? Collections.emptyNavigableSet() : target;
     }
 
-    /// Of one that is known to be a member.
+    /// Returns the metadata of a member that must exist.
     MemberMetadata metadata(MemberId member) {
         return member(member).orElseThrow(() -> missing("terms", member));
     }
 
-    /// Of one that is known to be a member.
+    /// Returns the assignment of a member that must exist.
     CurrentAssignment assignment(MemberId member) {
         return current(member).orElseThrow(() -> missing("assignment", member));
     }
@@ -122,7 +122,7 @@ final class Group {
         return pending.getOrDefault(producerId, Collections.emptyNavigableMap());
     }
 
-    /// Who should have the partition.
+    /// Returns the member whose target assignment contains the partition.
     Optional<MemberId> heir(TopicPartition partition) {
         return Optional.ofNullable(heirs.get(partition));
     }
@@ -226,7 +226,7 @@ final class Group {
         partitions.forEach(partition -> heirs.put(partition, member));
     }
 
-    /// What has another heir by now keeps it: the targets of one change come one after the other.
+    /// Keeps the entries of partitions that already have a new target owner, because targets are applied one by one.
     private void removeTarget(MemberId member) {
         var former = targets.remove(member);
         if (former != null) {
@@ -269,7 +269,7 @@ final class Group {
         }
     }
 
-    /// After a replay: that what belongs together is there together.
+    /// Checks after a replay that the group's records are complete and consistent.
     void checkWhole() {
         Invariant.check(
                 currents.keySet().equals(members.keySet()),
@@ -304,7 +304,7 @@ final class Group {
         return removals;
     }
 
-    /// Partitions that someone should own and nobody may yet, since another member has not let go.
+    /// Returns the member's target partitions that are not assigned to it yet, because another member still holds them.
     NavigableSet<TopicPartition> awaited(MemberId member) {
         var awaited = new TreeSet<>(target(member));
         current(member)

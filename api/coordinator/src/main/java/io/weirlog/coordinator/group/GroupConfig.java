@@ -4,7 +4,7 @@ package io.weirlog.coordinator.group;
 ///
 /// @param memoryBytes the heap for all groups of a broker that leads all partitions of `__offsets`
 /// @param sessionMillisMin the shortest session timeout that a member may ask for
-/// @param heartbeatMillis how often members should be heard of; oftener if their session is short
+/// @param heartbeatMillis the heartbeat interval; members with a short session timeout get a shorter one
 /// @param offsetsRetentionMillis how long offsets stay after the group became empty, or after the commit
 /// @param initialRebalanceMillis how long a classic group without members waits for others when the first one joins
 /// @param blankGroupMillis how long a group without members and offsets is remembered, so that its epochs go on
@@ -21,7 +21,7 @@ public record GroupConfig(
     public static final GroupConfig DEFAULT =
             new GroupConfig(2L << 30, 1_000, 1_000, 1_800_000, 3_600_000, 5_000, 7 * 86_400_000L, 3_000, 3_600_000);
 
-    /// What a member gets that asks for nothing else.
+    /// The session timeout of a member that specifies none.
     public static final int SESSION_MILLIS_DEFAULT = 45_000;
 
     public static final int REBALANCE_MILLIS_DEFAULT = 60_000;
@@ -30,7 +30,7 @@ public record GroupConfig(
     public static final int TOPICS_PER_SUBSCRIPTION_MAX = 1_000;
     public static final int PATTERN_CHARS_MAX = 256;
     public static final int NOTE_BYTES_MAX = 4_096;
-    /// Of offsets that are set together.
+    /// The most offset metadata that one `SetOffsets` request writes atomically.
     static final long NOTES_TOGETHER_BYTES_MAX = 1 << 20;
     public static final int OFFSETS_PER_REQUEST_MAX = 10_000;
     public static final int OFFSETS_PER_GROUP_MAX = 100_000;
@@ -38,8 +38,8 @@ public record GroupConfig(
     /// Ids of requests that a group remembers.
     public static final int REQUESTS_REMEMBERED_MAX = 16;
 
-    /// Ends of transactions that are remembered in one partition of `__offsets`, and for how long: longer than
-    /// a request can be on its way.
+    /// How many ended transactions one partition of `__offsets` remembers, and for how long. The time exceeds how long
+    /// a request can be in flight.
     static final int ENDED_TRANSACTIONS_MAX = 50_000;
 
     static final long ENDED_TRANSACTION_MILLIS = 3_600_000;
@@ -47,7 +47,7 @@ public record GroupConfig(
     /// Replaced static members that a classic group remembers. An older one has learned long ago that it is fenced.
     static final int REPLACED_REMEMBERED_MAX = 64;
 
-    /// What a member of a classic group may say of itself.
+    /// The maximum size of a classic member's metadata.
     static final int CLASSIC_MEMBER_BYTES_MAX = 1 << 20;
 
     /// Every record repeats its group's id, which may be very long at the Kafka port. The offsets of one request, and
@@ -60,12 +60,12 @@ public record GroupConfig(
 
     static final int REASON_CHARS_MAX = 255;
 
-    /// How long a client may take to join a group for the first time, its JoinGroup pending: nobody can tell whether
-    /// it is still there.
+    /// How long a new member's first JoinGroup may stay pending. The coordinator cannot detect meanwhile whether the
+    /// client is alive.
     static final int FIRST_JOIN_MILLIS_MAX = 300_000;
 
-    /// How long the others wait for a client that was given its id. It comes with it at once, or not at all: librdkafka
-    /// forgets it if its user changes the subscription at that moment.
+    /// How long a rebalance waits for a client that was given a member id. The client rejoins at once or never:
+    /// librdkafka forgets the id if the application changes the subscription at that moment.
     static final int CONFIRM_MILLIS_MAX = 5_000;
 
     /// The longest time that a new coordinator waits for former members of a classic group. It does not know
@@ -77,7 +77,7 @@ public record GroupConfig(
 
     private static final long EXPIRY_CHECK_MILLIS_MAX = 600_000;
 
-    /// How long nothing expires after the wall clock has stepped: a step that is mended meanwhile does no harm.
+    /// How long expiry is suspended after the wall clock jumps. A jump that is corrected in this time does no harm.
     static final long EXPIRY_CALM_MILLIS = 3_600_000;
 
     static final long CLOCK_STEP_MILLIS = 60_000;

@@ -8,14 +8,14 @@ import java.util.TreeSet;
 
 /// Something that keeps a group from being stable: who has to do what, and since when.
 public sealed interface GroupDelay {
-    /// The partitions are about to be shared out anew.
+    /// A new target assignment is about to be computed.
     record Regrouping() implements GroupDelay {}
 
-    /// A member has not acknowledged that it lost these.
+    /// A member has not acknowledged the revocation of these partitions.
     ///
-    /// @param heldMillis how long it has not, as far as this coordinator knows
-    /// @param silentMillis how long it has not been heard of
-    /// @param fencedMillis after which others get the partitions
+    /// @param heldMillis how long the revocation has been pending at this coordinator
+    /// @param silentMillis the time since the member's last heartbeat
+    /// @param fencedMillis the time left until the member is fenced and others get the partitions
     record Revoking(
             MemberId member,
             NavigableSet<TopicPartition> partitions,
@@ -28,7 +28,7 @@ public sealed interface GroupDelay {
         }
     }
 
-    /// A member is to get these, and others have them still.
+    /// A member waits for these partitions, which other members still hold.
     record Waiting(MemberId member, NavigableSet<TopicPartition> partitions, List<MemberId> holders)
             implements GroupDelay {
         public Waiting {
@@ -40,9 +40,9 @@ public sealed interface GroupDelay {
     /// The members of a classic group have to join again.
     ///
     /// @param cause in plain words
-    /// @param missing some of those that have not
-    /// @param lastsMillis how long they have been called to
-    /// @param endsMillis after which the group goes on without them
+    /// @param missing some of the members that have not rejoined
+    /// @param lastsMillis the time since the join phase began
+    /// @param endsMillis the time left until the group continues without the missing members
     record Joining(String cause, int joined, int members, List<MemberId> missing, long lastsMillis, long endsMillis)
             implements GroupDelay {
         public Joining {

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 
 /// Describes a group, and why it is not stable.
 final class GroupDescriptions {
-    /// An explanation names so many members, and so many partitions of each.
+    /// The maximum number of members, and of partitions per member, that an explanation names.
     private static final int NAMED_MAX = 5;
-    /// So many members are told of that let others wait, and so many that wait.
+    /// The maximum number of revoking members to report, and likewise of waiting members.
     private static final int DELAYS_MAX = 20;
 
     private final GroupStore store;
@@ -41,7 +41,7 @@ final class GroupDescriptions {
         if (store.group(id).isEmpty() && classicGroup.isEmpty()) {
             return Offsets.unknownGroup(id);
         }
-        // One that has not come to a generation yet is not in the log.
+        // A classic group is not in the log before its first generation.
         var group = store.group(id).orElseGet(() -> new Group(id));
         var members = new ArrayList<GroupReply.MemberDescription>();
         group.members()
@@ -117,7 +117,7 @@ final class GroupDescriptions {
         };
     }
 
-    /// Those who have to let go come first: the others wait for them.
+    /// Lists the revoking members first, because the others wait for them.
     private List<GroupDelay> delays(Group group, List<MemberId> unsettled, Moment now) {
         var delays = new ArrayList<GroupDelay>();
         if (toRegroup.contains(group.id())) {

@@ -4,7 +4,7 @@ package io.weirlog.coordinator.group;
 public enum GroupError {
     /// The group has no such member.
     UNKNOWN_MEMBER,
-    /// The member is not in that epoch: an earlier life of it, or one never told.
+    /// The epoch belongs to an earlier incarnation of the member, or was never issued to it.
     STALE_MEMBER_EPOCH,
     /// Another process has joined under the instance id.
     FENCED_MEMBER,
@@ -12,7 +12,7 @@ public enum GroupError {
     REBALANCING,
     /// The group has members of the other kind, or of another protocol type, or none of the protocols is known to all.
     INCONSISTENT_PROTOCOL,
-    /// The machine has not been told everything yet.
+    /// The coordinator still waits for its log, the topics, or the members of its predecessor.
     COORDINATOR_LOADING,
     GROUP_NOT_EMPTY,
     UNKNOWN_GROUP,
@@ -20,7 +20,7 @@ public enum GroupError {
     INVALID_SUBSCRIPTION,
     INVALID_REQUEST,
     INVALID_SESSION_TIMEOUT,
-    /// Of a committed offset.
+    /// The metadata of a committed offset exceed their size limit.
     NOTE_TOO_LONG,
     /// A bound of [GroupConfig], or the user's share of the memory, would be passed.
     LIMIT_REACHED,

@@ -3,18 +3,17 @@ package io.weirlog.coordinator.group;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 
-/// What happens to the machine.
+/// An input of the group state machine.
 public sealed interface GroupEvent {
     Moment now();
 
-    /// All records of the log have been replayed, and this coordinator is its leader. All members count as heard of
-    /// now.
+    /// All records of the log have been replayed, and this coordinator is its leader. All sessions start afresh.
     record Loaded(Moment now) implements GroupEvent {}
 
-    /// The first topics, or other ones. Older ones than the records know of are passed over.
+    /// Delivers the initial or changed topics. Metadata older than those in the records are ignored.
     record TopicsChanged(Moment now, Topics topics) implements GroupEvent {}
 
-    /// Time has come to [GroupMachine#nextTickMillis].
+    /// The time returned by [GroupMachine#nextTickMillis] has been reached.
     record Tick(Moment now) implements GroupEvent {}
 
     record Requested(Moment now, RequestNumber requestNumber, GroupRequest request) implements GroupEvent {}

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// All groups of one partition of `__offsets`: a pure state machine. Whoever leads the partition replays its log
-/// into a new machine, tells it that it is `Loaded` and which topics there are, and lets it decide from then on;
-/// [GroupResult] says what must become of what it decides.
+/// The pure state machine for all groups of one partition of `__offsets`. The partition's leader replays the log into a
+/// new machine, sends it `Loaded` and the current topics, and then passes it all events. [GroupResult] describes how
+/// the caller must handle the output.
 ///
-/// The state changes by records alone, the same way in a step as in a replay (G5). Besides, the machine remembers
-/// who it heard of when and who waits for an answer, which dies with it: members count as heard of when the next
-/// one begins. So do the members of classic groups, who come again ([ClassicGroup]).
+/// Only records change the persistent state, in the same way in a step as in a replay (G5). Last-contact times and
+/// pending requests are kept in memory only, so the next coordinator starts all sessions afresh. Members of classic
+/// groups are also kept only in memory, and rejoin ([ClassicGroup]).
 ///
 /// A machine that throws an [io.weirlog.common.InvariantViolation] contradicts itself, and must not be used further.
 public final class GroupMachine {
@@ -60,13 +60,13 @@ public final class GroupMachine {
         descriptions = new GroupDescriptions(store, topics, heartbeats, classic, toRegroup);
     }
 
-    /// Takes in a record of the log: all of them in order, before anything else.
+    /// Applies one record of the log. Replay all records in order before the first event.
     public void replay(GroupRecord record) {
         rules.replay(store, record);
     }
 
-    /// The metadata that the coordinator needs at least: older [Topics] are passed over, and until newer ones come
-    /// every request is refused. Empty once the machine has them.
+    /// Returns the minimum metadata index that the coordinator needs; empty once it has such metadata. Until then,
+    /// older [Topics] are ignored and every request is refused.
     public OptionalLong metadataIndexNeeded() {
         return topicsKnown ? OptionalLong.empty() : OptionalLong.of(store.metadataIndex());
     }
@@ -99,7 +99,7 @@ public final class GroupMachine {
         return OptionalLong.of(Math.min(next, toRegroup.nextMillis().orElse(next)));
     }
 
-    /// The fewest records that make the state: equal for equal states (G5).
+    /// Returns the minimal records that rebuild the state. Equal states give equal records (G5).
     public List<GroupRecord> records() {
         return store.records();
     }

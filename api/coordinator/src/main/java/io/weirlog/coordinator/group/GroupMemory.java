@@ -61,7 +61,7 @@ final class GroupMemory {
                 group.map(one -> new Charge(one.meta().user(), one.bytes())).orElse(NO_CHARGE);
         var members = classic.getOrDefault(id, NO_CHARGE);
         long wanted = moreBytes + (group.isPresent() ? 0 : Footprints.group(id, GroupMeta.of(user)));
-        // The shares are judged as they will be once the group is the caller's.
+        // Check the shares as if the group were already charged to the caller.
         move(stored.bytes(), stored.user(), user);
         move(members.bytes(), members.user(), user);
         var refusal = makeRoom(id, wanted, changes).filter(_ -> !mayExceedShare);

@@ -9,11 +9,11 @@ import java.util.UUID;
 
 /// A group, apart from its members and offsets.
 ///
-/// @param epoch of the newest target; above every epoch of a member that is none any more, so that none repeats. Of a
-///     classic group its generation
+/// @param epoch the epoch of the newest target assignment, or a classic group's generation. It exceeds the epochs of
+///     all former members, so that none repeats
 /// @param emptySinceMillis when the last member went; empty while there are members, and if there never were any
-/// @param metadataIndex of the topics that the target was made with
-/// @param requests that set offsets, the last of them, oldest first: none is done again
+/// @param metadataIndex the index of the metadata from which the target assignment was computed
+/// @param requests the ids of the latest `SetOffsets` requests, oldest first, for deduplication
 /// @param classicMembers of a classic group: how many were in this generation; 0 if that is not known
 /// @param sessionMillisMax of a classic group: the longest session timeout of its members; 0 if not known
 /// @param replacedMembers of a classic group: the last static members whose place another process took, oldest first
@@ -38,7 +38,7 @@ public record GroupMeta(
 
     static final GroupMeta NEW = of(MemoryShares.UNKNOWN_USER);
 
-    /// Of a group that the user creates.
+    /// Returns the initial state of a group that the user creates.
     static GroupMeta of(String user) {
         return new GroupMeta(0, OptionalLong.empty(), AssignorKind.STICKY, 0, List.of(), 0, 0, List.of(), user);
     }
@@ -108,7 +108,7 @@ public record GroupMeta(
 
     /// A classic group has begun a generation.
     ///
-    /// @param emptySince empty: with members
+    /// @param emptySince empty if the generation has members
     /// @param sessionMillis the longest session timeout of the members
     GroupMeta inGeneration(int generation, OptionalLong emptySince, int members, int sessionMillis) {
         List<MemberId> replaced = members == 0 ? List.of() : replacedMembers;

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// A change of a group as it lies in the log. Each carries the whole new value of its key, and the latest per key makes
-/// the state, so that a compacted log replays to the same (G5).
+/// A change of a group, as stored in the log. Each record carries the whole new value of its key, so a compacted log
+/// replays to the same state (G5).
 public sealed interface GroupRecord {
     /// [GroupId#NONE] if it concerns no single group.
     GroupId group();
@@ -19,7 +19,7 @@ public sealed interface GroupRecord {
 
     record MemberRemoved(GroupId group, MemberId member) implements GroupRecord {}
 
-    /// What the member should own.
+    /// Sets the member's target assignment.
     record TargetChanged(GroupId group, MemberId member, NavigableSet<TopicPartition> partitions)
             implements GroupRecord {
         public TargetChanged {
@@ -29,7 +29,7 @@ public sealed interface GroupRecord {
 
     record TargetRemoved(GroupId group, MemberId member) implements GroupRecord {}
 
-    /// What the member may own.
+    /// Sets the member's current assignment.
     record CurrentChanged(GroupId group, MemberId member, CurrentAssignment current) implements GroupRecord {}
 
     record CurrentRemoved(GroupId group, MemberId member) implements GroupRecord {}
@@ -38,7 +38,7 @@ public sealed interface GroupRecord {
 
     record OffsetRemoved(GroupId group, TopicPartition partition) implements GroupRecord {}
 
-    /// A transaction of the producer will commit it, or not.
+    /// Stores an offset that takes effect only if the producer's transaction commits.
     record OffsetPending(GroupId group, long producerId, TopicPartition partition, PendingOffset offset)
             implements GroupRecord {}
 

@@ -7,16 +7,16 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// What a request is answered with.
+/// The reply to a group request.
 public sealed interface GroupReply {
     record Refused(GroupError reason, String message) implements GroupReply {}
 
-    /// To Join and Heartbeat.
+    /// Answers Join and Heartbeat.
     ///
-    /// @param assigned all that the member may own
-    /// @param revoking what it may own no longer, and has not acknowledged
-    /// @param revokeMillis after which it is fenced if it still has not; empty if there is nothing to revoke
-    /// @param heartbeatMillis within which it should be heard of again
+    /// @param assigned all partitions that the member may own
+    /// @param revoking the revoked partitions that the member has not acknowledged
+    /// @param revokeMillis the time left to acknowledge before the member is fenced; empty if nothing is revoked
+    /// @param heartbeatMillis the time within which the next heartbeat is expected
     record Membership(
             MemberId member,
             int epoch,
@@ -26,33 +26,32 @@ public sealed interface GroupReply {
             int heartbeatMillis)
             implements GroupReply {}
 
-    /// It is done, or would be if it was only to be validated.
+    /// The request succeeded, or passed validation if it asked only for that.
     record Done() implements GroupReply {}
 
-    /// To SetOffsets: one for each partition, in the request's order.
+    /// Answers SetOffsets with one result per partition, in request order.
     record OffsetsSet(List<OffsetSet> results) implements GroupReply {}
 
     /// @param previous what was committed before, if anything
     /// @param now what is committed now, or would be; empty if it was refused
     record OffsetSet(OptionalLong previous, OptionalLong now, Optional<Refused> refused) {}
 
-    /// To CommitOffsets and DeleteOffsets: one for each partition, in the request's order; empty where it
-    /// is done.
+    /// Answers CommitOffsets and DeleteOffsets with one result per partition, in request order. Empty means success.
     record PartitionResults(List<Optional<Refused>> results) implements GroupReply {}
 
-    /// To EndTransaction.
+    /// Answers EndTransaction.
     ///
     /// @param last the last transaction of the producer that has ended: the one that was asked for, or a later one
     record TransactionEnded(int last) implements GroupReply {}
 
-    /// To FetchOffsets.
+    /// Answers FetchOffsets.
     record Offsets(NavigableMap<TopicPartition, CommittedOffset> offsets) implements GroupReply {}
 
     record Classic(ClassicReply reply) implements GroupReply {}
 
     record Described(GroupDescription group) implements GroupReply {}
 
-    /// To ListGroups, in the order of their ids.
+    /// Answers ListGroups, sorted by group id.
     record Listed(List<GroupSummary> groups) implements GroupReply {}
 
     enum GroupState {
@@ -68,7 +67,7 @@ public sealed interface GroupReply {
             GroupId group, GroupState state, int members, int epoch, Optional<ClassicReply.Summary> classic) {}
 
     /// @param reason why the group is not stable; empty text if it is
-    /// @param delays the same for programs, the first ones of many
+    /// @param delays the reasons in structured form; truncated if there are many
     /// @param classicMembers of a classic group, which has no others
     record GroupDescription(
             GroupSummary summary,

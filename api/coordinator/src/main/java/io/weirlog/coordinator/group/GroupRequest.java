@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/// What can be asked of a group. Plain data from a client: it may be nonsense, and is refused then.
+/// A request to a group. It holds unvalidated client data, and is refused if they are invalid.
 public sealed interface GroupRequest {
     /// A request with its sender. Every request of a client that can make a group grow comes in this form.
     record From(Caller caller, GroupRequest request) implements GroupRequest {}
@@ -24,18 +24,18 @@ public sealed interface GroupRequest {
 
     record OffsetCommit(TopicPartition partition, long nextOffset, OptionalInt leaderEpoch, String note) {}
 
-    /// Begins a life of a member. Under an id that is a member, or under the instance id of one, a new life takes over
-    /// the partitions of the one before, which is fenced.
+    /// Starts a new incarnation of a member. If the member id or instance id is already in the group, the new
+    /// incarnation takes over the partitions and the previous one is fenced.
     ///
     /// @param member chosen by the client, or drawn at random for it
     record Join(GroupId group, MemberId member, MemberMetadata metadata) implements GroupRequest {}
 
-    /// Says that a member is there, and what it owns.
+    /// Renews a member's session and reports the partitions that it owns.
     ///
-    /// @param epoch of the last answer that it got
-    /// @param instance of a static member: lets it be told why it is none any more
+    /// @param epoch the member epoch of the last reply that the member received
+    /// @param instance the instance id of a static member, used to detect that another process has replaced it
     /// @param metadata new ones, or empty to keep the ones it has
-    /// @param owned what it owns; what is missing of a revocation told in `epoch` is acknowledged by that
+    /// @param owned the member's partitions; omitting one that was revoked as of `epoch` acknowledges the revocation
     /// @param waitMillis how long the answer may wait for something new
     record Heartbeat(
             GroupId group,
@@ -56,14 +56,14 @@ public sealed interface GroupRequest {
     /// Removes a static member, whoever asks.
     record RemoveInstance(GroupId group, InstanceId instance) implements GroupRequest {}
 
-    /// One that is known to be open.
+    /// A transaction that is known to be open.
     ///
     /// @param number which of the producer's transactions it is
     record Transaction(long producerId, int number) {}
 
-    /// @param by empty: by nobody, which only groups without members take
-    /// @param request the same for each time that it is sent
-    /// @param transaction given, the offsets are committed together with it
+    /// @param by the committing member; may be empty only if the group has no members
+    /// @param request the request id, which stays the same across retries
+    /// @param transaction if present, the offsets are committed together with it
     record CommitOffsets(
             GroupId group,
             Optional<MemberRef> by,
@@ -84,7 +84,7 @@ public sealed interface GroupRequest {
     /// Ends a transaction in all groups of one partition of `__offsets`: its offsets are committed, or dropped.
     record EndTransaction(long producerId, int transaction, boolean commits) implements GroupRequest {}
 
-    /// @param by given, only a coordinator that knows the member in that epoch answers
+    /// @param by if present, only a coordinator that knows the member in that epoch answers
     /// @param partitions empty: all that have an offset
     /// @param stable whether to refuse as long as a transaction may change one of them
     record FetchOffsets(
@@ -95,7 +95,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /// Of a group whose members assign themselves.
+    /// Wraps a request of the classic protocol.
     record Classic(ClassicRequest request) implements GroupRequest {}
 
     record DescribeGroup(GroupId group) implements GroupRequest {}
@@ -111,7 +111,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /// @param request the same for each time that it is sent
+    /// @param request the request id, which stays the same across retries
     record SetOffsets(GroupId group, List<OffsetCommit> offsets, boolean validateOnly, Optional<UUID> request)
             implements GroupRequest {
         public SetOffsets {

@@ -56,7 +56,7 @@ final class GroupStore {
         return Optional.ofNullable(groups.get(id));
     }
 
-    /// One that is known to be there.
+    /// Returns a group that must exist.
     Group existing(GroupId id) {
         return group(id).orElseThrow(() -> new InvariantViolation("group %s is gone".formatted(id)));
     }
@@ -65,7 +65,7 @@ final class GroupStore {
         return Collections.unmodifiableNavigableMap(groups);
     }
 
-    /// The newest metadata that any record was made with: older ones know less than the records do.
+    /// Returns the highest metadata index in any record. Older metadata may lack topics that the records refer to.
     long metadataIndex() {
         return metadataIndex;
     }
@@ -168,12 +168,12 @@ final class GroupStore {
         }
     }
 
-    /// After a replay.
+    /// Checks the consistency of all groups after a replay.
     void checkWhole() {
         groups.values().forEach(Group::checkWhole);
     }
 
-    /// The fewest records that make this state: equal for equal states.
+    /// Returns the minimal records that rebuild the state. Equal states give equal records.
     List<GroupRecord> records() {
         return Stream.concat(
                         ended.entrySet().stream()

@@ -27,7 +27,7 @@ final class HeartbeatTracker {
         return sessions.nextMillis();
     }
 
-    /// A new coordinator counts everyone as heard of when it begins to answer: before, it could hear of nobody.
+    /// Starts all sessions when a new coordinator becomes ready, because it could not accept heartbeats earlier.
     void begin(Changes changes) {
         var now = changes.now().monotonicMillis();
         store.groups()
@@ -39,7 +39,7 @@ final class HeartbeatTracker {
                 }));
     }
 
-    /// The member is there. Returns what it is to know.
+    /// Renews the member's session and returns its current assignment.
     GroupReply.Membership heard(MemberKey key, Moment now) {
         sessions.getOrBegin(key, now.monotonicMillis()).heard(now.monotonicMillis());
         schedule(key);
@@ -83,8 +83,8 @@ final class HeartbeatTracker {
                 }));
     }
 
-    /// Whether another process has this one's instance id. Told before anything else: who is only told that it is no
-    /// member joins again, and the two would fence each other for ever.
+    /// Returns a refusal if another process holds the instance id. Check this first: a client that gets
+    /// `UNKNOWN_MEMBER` rejoins, and the two processes would fence each other forever.
     Optional<GroupReply.Refused> usurped(GroupId id, MemberId member, Optional<InstanceId> instance) {
         return instance.flatMap(name -> store.group(id).flatMap(group -> group.memberOf(name)))
                 .filter(other -> !other.equals(member))
@@ -94,7 +94,7 @@ final class HeartbeatTracker {
                                 .formatted(id)));
     }
 
-    /// Why this is not a member in its present life; empty if it is.
+    /// Returns a refusal unless the member exists and the epoch belongs to its current incarnation.
     Optional<GroupReply.Refused> stranger(GroupId id, GroupRequest.MemberRef ref) {
         var current = store.group(id).flatMap(group -> group.current(ref.member()));
         if (current.isEmpty()) {
@@ -111,7 +111,8 @@ final class HeartbeatTracker {
         return Optional.empty();
     }
 
-    /// Fences who is silent or keeps partitions for too long, and answers heartbeats that have waited long enough.
+    /// Fences members that exceeded their session or rebalance timeout, and answers heartbeats that have waited long
+    /// enough.
     void tick(Changes changes) {
         var now = changes.now().monotonicMillis();
         NavigableMap<GroupId, List<MemberId>> gone = new TreeMap<>();
@@ -162,7 +163,7 @@ final class HeartbeatTracker {
         changes.put(new GroupRecord.CurrentRemoved(id, member));
     }
 
-    /// Brings the sessions of members up to what has become of them, and tells those that wait for it.
+    /// Updates the sessions of the members that this step changed, and answers their waiting heartbeats if needed.
     void settle(Changes changes) {
         var now = changes.now().monotonicMillis();
         for (var key : changes.touched()) {

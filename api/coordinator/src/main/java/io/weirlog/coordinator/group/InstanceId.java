@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.group;
 
-/// Names a static member of a group over all its lives.
+/// Identifies a static member of a group across restarts.
 public record InstanceId(String value) implements Comparable<InstanceId> {
     @Override
     public int compareTo(InstanceId that) {

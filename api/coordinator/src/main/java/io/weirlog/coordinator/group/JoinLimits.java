@@ -15,9 +15,9 @@ final class JoinLimits {
         this.memory = memory;
     }
 
-    /// Makes room for a member with these terms, or returns the refusal.
+    /// Makes room for a member with these metadata, or returns the refusal.
     ///
-    /// @param former the member that it replaces, which may be itself or none of the group
+    /// @param former the member that it replaces; its own id if it replaces no other
     Optional<GroupReply.Refused> admit(
             Group group, MemberId former, MemberId member, MemberMetadata metadata, Changes changes) {
         var before = group.member(former);

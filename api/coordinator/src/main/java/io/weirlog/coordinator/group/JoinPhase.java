@@ -4,8 +4,8 @@ import io.weirlog.coordinator.Moment;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// How long a classic group waits for members to join before its next generation begins: until all have, but for no
-/// longer than the slowest of them may take.
+/// Decides how long a classic group waits before its next generation begins: until all members have joined, but at most
+/// for their longest rebalance timeout.
 ///
 /// After a change of coordinators it waits for the former members first. Some notice the change late, above all
 /// if the machine of the last coordinator is gone. Until all are back they need not join, and go on reading. A
@@ -16,11 +16,11 @@ final class JoinPhase {
     private final ClassicMembers members;
     private long sinceMillis;
     private long notBeforeMillis;
-    /// Whether others may come whom the group does not know yet.
+    /// Whether each new member extends the wait by the initial rebalance delay.
     private boolean isGathering;
     private boolean isReturning;
     private int formerMembers;
-    /// Former members that have come, or left, since. No more than there were.
+    /// The former members that have returned or left; at most `formerMembers` entries.
     private final NavigableSet<MemberId> returned = new TreeSet<>();
     /// When former members need not be waited for any longer.
     private long returnEndMillis;
@@ -30,14 +30,14 @@ final class JoinPhase {
         this.members = members;
     }
 
-    /// @param wasEmpty then members that start together join one generation
+    /// @param wasEmpty if true, the initial delay applies, so that members that start together join one generation
     void begin(boolean wasEmpty, Moment now) {
         isGathering = wasEmpty;
         sinceMillis = now.monotonicMillis();
         notBeforeMillis = sinceMillis;
     }
 
-    /// Members come again that the last coordinator had. Who they are, this one does not know.
+    /// Starts waiting for the previous coordinator's members, whose ids are unknown.
     ///
     /// @param formerCount how many there were; 0 if that is not known
     /// @param sessionMillis the longest of their session timeouts
@@ -48,7 +48,7 @@ final class JoinPhase {
         returnEndMillis = sinceMillis + Math.min(sessionMillis, GroupConfig.RETURN_MILLIS_MAX);
     }
 
-    /// A former member has come, or will not come any more.
+    /// Records that a former member has returned or left.
     void returned(MemberId member, Moment now) {
         if (isReturning && returned.size() < formerMembers) {
             returned.add(member);
@@ -62,19 +62,19 @@ final class JoinPhase {
         return isReturning;
     }
 
-    /// Whether members may go on as they are: others have to come before it is of use to join again.
+    /// Returns whether former members are still awaited. Meanwhile, those that are back need not rejoin.
     boolean awaitsReturn(Moment now) {
         return isReturning && now.monotonicMillis() < returnEndMillis;
     }
 
-    /// Somebody has joined who was no member.
+    /// Extends the initial delay, if it applies, because a new member has joined.
     void newcomer(Moment now) {
         if (isGathering) {
             notBeforeMillis = Math.max(notBeforeMillis, now.monotonicMillis() + config.initialRebalanceMillis());
         }
     }
 
-    /// Nobody who could go on has joined, but static members may do so until their sessions are over.
+    /// Restarts the phase when no member has rejoined, but static members still may until their sessions expire.
     void prolong(Moment now) {
         end();
         sinceMillis = now.monotonicMillis();
@@ -93,7 +93,7 @@ final class JoinPhase {
         return now.monotonicMillis() >= endMillis();
     }
 
-    /// When it is over if nothing happens.
+    /// Returns the time at which the phase ends if no further request arrives.
     long endMillis() {
         if (isReturning) {
             var isAnybodyMissing = !members.all(ClassicMember::isJoining);

@@ -6,9 +6,9 @@ import java.util.UUID;
 public record MemberId(String value) implements Comparable<MemberId> {
     private static final int NAME_CHARS_MAX = 200;
 
-    /// An id that no other member has, whatever both are called.
+    /// Generates an id that is unique even among members with the same name.
     ///
-    /// @param name for people who look at the group; shortened if it is long
+    /// @param name a human-readable prefix; truncated if it is long
     /// @param random drawn for this member
     public static MemberId drawn(String name, UUID random) {
         return new MemberId(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)) + "-" + random);

@@ -2,7 +2,8 @@ package io.weirlog.coordinator.group;
 
 import java.util.Optional;
 
-/// The details that a member reported when it joined. They only serve descriptions of the group, and may be empty.
+/// The details that a member reported when it joined. `clientId` and `rack` only serve descriptions of the group, and
+/// may be empty.
 public record MemberMetadata(
         Optional<InstanceId> instance,
         String clientId,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Who is in a group: joining, staying, going.
+/// Handles the joins, heartbeats and leaves of group members.
 final class Membership {
     private final JoinLimits limits;
     private final GroupStore store;
@@ -59,8 +59,7 @@ final class Membership {
         rebalance.membersChanged(store.existing(id), 0, changes);
     }
 
-    /// A new life of a member. What the old one had revoked and not acknowledged stays so: the new one acknowledges it
-    /// with its first heartbeat.
+    /// Starts a new incarnation of a member. Pending revocations carry over, and its first heartbeat acknowledges them.
     private void rejoin(
             Group group, MemberId former, CurrentAssignment current, GroupRequest.Join join, Changes changes) {
         var id = join.group();
@@ -83,7 +82,7 @@ final class Membership {
         rebalance.membersChanged(store.existing(id), current.epoch(), changes);
     }
 
-    /// The answer, or empty if it is to wait for something new.
+    /// Handles a heartbeat. Returns empty if the reply waits for an assignment change.
     Optional<GroupReply> heartbeat(RequestNumber requestNumber, GroupRequest.Heartbeat heartbeat, Changes changes) {
         var id = heartbeat.group();
         var member = heartbeat.member();

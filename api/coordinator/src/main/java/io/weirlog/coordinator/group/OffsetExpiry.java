@@ -94,7 +94,7 @@ final class OffsetExpiry {
     }
 
     private void expire(Group group, Changes changes) {
-        // A transaction that is about to end may need them.
+        // Keep the offsets of a group with an open transaction, which may need them.
         if (!rules.mayExpire(group, classic.isLiving(group.id()))
                 || !group.pending().isEmpty()
                 || topics.topics().isRecovering()) {

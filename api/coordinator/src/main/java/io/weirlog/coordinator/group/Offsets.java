@@ -56,7 +56,7 @@ final class Offsets {
         }
         var results = new ArrayList<Optional<GroupReply.Refused>>();
         for (var offset : commit.offsets()) {
-            // What was stored is, whoever is a member now.
+            // A retry of an already stored offset succeeds, even if the membership has changed since.
             var problem = stored.contains(offset.partition())
                     ? Optional.<GroupReply.Refused>empty()
                     : refused.or(() -> problem(id, commit.by(), offset, changes.caller()))
@@ -70,7 +70,7 @@ final class Offsets {
         return new GroupReply.PartitionResults(results);
     }
 
-    /// By Kafka's rules: a member may commit for every partition, as far as it likes.
+    /// Commits by Kafka's rules: a member may commit any offset for any partition.
     GroupReply commit(ClassicRequest.Commit commit, Changes changes) {
         var id = commit.group();
         // G3: in a group with members an id without a generation is a member that was fenced, not a tool.
@@ -118,8 +118,8 @@ final class Offsets {
         if (refused.isPresent() && !isDone) {
             return refused.get();
         }
-        // All in one batch, with the request's id, or else a repetition could not tell what was done. Notes may be
-        // too much for one.
+        // Write the offsets and the request id in one batch, so that a retry can detect what was applied. Split it only
+        // if the offset metadata are too large.
         var isSmall = set.offsets().stream()
                         .mapToLong(offset -> RequestChecks.bytes(offset.note()))
                         .sum()
@@ -158,7 +158,7 @@ final class Offsets {
         return new GroupReply.OffsetSet(previous, OptionalLong.of(offset.nextOffset()), Optional.empty());
     }
 
-    /// What a request that was done before has come to.
+    /// Reconstructs the result for a retry of a request that was already applied.
     private GroupReply.OffsetSet done(
             GroupId id, GroupRequest.OffsetCommit offset, Optional<UUID> request, Caller caller) {
         var known = committed(id, offset.partition());
@@ -166,7 +166,7 @@ final class Offsets {
         if (isStored(id, offset, request)) {
             return new GroupReply.OffsetSet(known.orElseThrow().previous(), now, Optional.empty());
         }
-        // It was refused then, or another one has replaced or removed the offset since.
+        // The offset was refused the first time, or another request has replaced or removed it since.
         var problem = problem(id, Optional.empty(), offset, caller)
                 .or(() -> known.isPresent()
                         ? Optional.empty()
@@ -307,7 +307,7 @@ final class Offsets {
         return RequestChecks.refused(GroupError.UNKNOWN_GROUP, "there is no group '%s': check its name".formatted(id));
     }
 
-    /// Refuses what needs a group without members.
+    /// Returns a refusal if the group has members, or former members may still return.
     Optional<GroupReply.Refused> notEmpty(GroupId id, String advice) {
         var members = store.group(id).map(group -> group.members().size()).orElse(0) + classic.members(id);
         return members == 0

@@ -12,7 +12,7 @@ public final class OpaqueBytes {
         this.bytes = bytes;
     }
 
-    /// @param bytes belong to the result from now on: nobody changes them any more
+    /// @param bytes not copied, so the caller must not modify them afterwards
     public static OpaqueBytes of(byte[] bytes) {
         return bytes.length == 0 ? EMPTY : new OpaqueBytes(bytes);
     }

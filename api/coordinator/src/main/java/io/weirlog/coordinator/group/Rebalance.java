@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Decides who should own what, and brings members there step by step.
+/// Computes the target assignment, and moves the members towards it step by step.
 ///
 /// A partition on its way from one member to another goes through these states; each arrow is one record batch:
 ///
@@ -24,8 +24,8 @@ import java.util.TreeSet;
 ///
 /// The last arrow is of the same batch as the one before, unless b is not there yet.
 ///
-/// A large group rests after its partitions were shared out. Who joins meanwhile is a member with nothing, and what
-/// those who go have had is nobody's, until the group has its turn in the [RegroupQueue].
+/// A large group has a cooldown ("rest") after each assignment. Until its turn in the [RegroupQueue], new members get
+/// no partitions, and the partitions of departed members stay unassigned.
 final class Rebalance {
     private final SubscribedTopics topics;
     private final RegroupQueue queue;
@@ -37,12 +37,12 @@ final class Rebalance {
         this.rules = rules;
     }
 
-    /// After members, subscriptions or topics have changed.
+    /// Recomputes the target assignment, now or after the cooldown, when members, subscriptions or topics have changed.
     void regroup(Group group, Changes changes) {
         regroup(group, group.meta().epoch(), false, changes);
     }
 
-    /// After members joined or went.
+    /// Raises the group epoch and rebalances after members have joined or left.
     ///
     /// @param formerMemberEpoch the highest epoch of those that went, 0 if none did
     void membersChanged(Group group, int formerMemberEpoch, Changes changes) {
@@ -58,8 +58,8 @@ final class Rebalance {
         }
     }
 
-    /// Keeps what must hold at any time: the group's epoch rises with each change of its members (G3), and each of
-    /// these has a target (G5).
+    /// Defers the assignment but preserves two invariants: the group's epoch rises with each change of its members
+    /// (G3), and each of these has a target (G5).
     private void postpone(Group group, int epoch, Changes changes) {
         var meta = group.meta();
         if (epoch != meta.epoch() || meta.emptySinceMillis().isPresent()) {
@@ -109,14 +109,14 @@ final class Rebalance {
                 rules.restMillis(group.members().size(), partitions));
     }
 
-    /// Gives partitions that a member has let go of to those who should have them.
+    /// Assigns released partitions to their target owners.
     void handOver(Group group, Collection<TopicPartition> free, Changes changes) {
         var heirs = new TreeSet<MemberId>();
         free.forEach(partition -> group.heir(partition).ifPresent(heirs::add));
         heirs.forEach(member -> reconcile(group, member, changes));
     }
 
-    /// Takes from the member what it should not have, and gives it what it should have and nobody has.
+    /// Revokes the member's partitions outside its target, and assigns its target partitions that have no owner.
     private void reconcile(Group group, MemberId member, Changes changes) {
         group.current(member).ifPresent(current -> {
             var next = next(group, current, group.target(member));
@@ -134,7 +134,7 @@ final class Rebalance {
         current.assigned()
                 .forEach((partition, since) ->
                         (target.contains(partition) ? assigned : revokedNow).put(partition, since));
-        // What comes back before it was acknowledged has been the member's all the time.
+        // A partition that returns before its revocation was acknowledged keeps its original epoch.
         current.revoking()
                 .forEach((partition, since) ->
                         (target.contains(partition) ? assigned : revokedBefore).put(partition, since));
@@ -164,7 +164,7 @@ final class Rebalance {
         return new Assignor.Input(members, partitions);
     }
 
-    /// What most members ask for; of several the first. A group without members keeps what it had.
+    /// Returns the assignor that most members request; ties go to the one declared first. An empty group keeps its own.
     private static AssignorKind mostWanted(Group group) {
         if (group.members().isEmpty()) {
             return group.meta().assignor();

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
-/// The groups whose partitions are to be shared out anew, and when: large ones rest in between, so that many
-/// members who come together are given their partitions together.
+/// Schedules the groups that need a new target assignment. Large groups have a cooldown between assignments, so that
+/// one assignment covers a burst of joins.
 final class RegroupQueue {
     private final NavigableSet<Due> queue = new TreeSet<>();
     private final Map<GroupId, Due> queued = new HashMap<>();
-    /// Until when groups rest.
+    /// The end of each group's cooldown.
     private final Map<GroupId, Long> restUntilMillis = new HashMap<>();
 
     private record Due(long atMillis, GroupId group) implements Comparable<Due> {
@@ -34,7 +34,7 @@ final class RegroupQueue {
         return queued.containsKey(group);
     }
 
-    /// The group's turn comes once it has rested.
+    /// Queues the group for the end of its cooldown.
     void add(GroupId group, long nowMillis) {
         if (!contains(group)) {
             var due = new Due(Math.max(nowMillis, restUntilMillis.getOrDefault(group, nowMillis)), group);
@@ -59,7 +59,7 @@ final class RegroupQueue {
                 : OptionalLong.of(queue.first().atMillis());
     }
 
-    /// The group has been shared out now, and rests for so long.
+    /// Records that the group has a new assignment, and starts its cooldown.
     void done(GroupId group, long nowMillis, long restMillis) {
         remove(group);
         restUntilMillis.remove(group);

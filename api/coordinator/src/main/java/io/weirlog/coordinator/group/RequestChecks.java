@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Looks at what clients send before anything is made of it.
+/// Validates client requests before they are processed.
 final class RequestChecks {
     private final GroupConfig config;
 
@@ -57,7 +57,7 @@ final class RequestChecks {
         return names(Optional.of(member.member()), member.instance());
     }
 
-    /// Kafka's clients choose freely what they are called.
+    /// Checks only the length, because Kafka clients may use any characters in their ids.
     private static Optional<GroupReply.Refused> names(Optional<MemberId> member, Optional<InstanceId> instance) {
         return Stream.concat(member.map(MemberId::value).stream(), instance.map(InstanceId::value).stream())
                         .allMatch(name -> !name.isEmpty() && name.length() <= GroupConfig.ID_CHARS_MAX)
@@ -72,7 +72,7 @@ final class RequestChecks {
                 : Optional.of(invalid("a request may name at most %d %s, not %d".formatted(max, what, all.size())));
     }
 
-    /// Any rebalance timeout will do: the longest that there is counts for those beyond it.
+    /// Accepts any rebalance timeout, because longer ones are capped at the configured maximum when they are used.
     private Optional<GroupReply.Refused> metadata(ClassicMetadata metadata) {
         if (metadata.bytes() > GroupConfig.CLASSIC_MEMBER_BYTES_MAX) {
             return Optional.of(refused(

@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// The small decisions that the promises about groups hang on. One place for them, so that tests can put known bugs
-/// back one at a time and see that the simulator finds them.
+/// The small decisions on which the group invariants depend. They are in one class so that tests can reintroduce known
+/// bugs one at a time and check that the simulator finds them.
 class Rules {
-    /// Members and partitions.
+    /// A group with at most this many members plus partitions has no cooldown.
     private static final int SIZE_WITHOUT_REST = 1_000;
 
     private static final int SIZE_PER_REST_MILLI = 10;
 
-    /// G1: what a member has still to let go of: what is taken from it now, and what was before and is not
-    /// acknowledged, whatever the targets were in between (KAFKA-16147).
+    /// G1: a member must release both the newly revoked partitions and all unacknowledged earlier ones, regardless of
+    /// the targets in between (KAFKA-16147).
     NavigableMap<TopicPartition, Integer> stillRevoking(
             NavigableMap<TopicPartition, Integer> before, NavigableMap<TopicPartition, Integer> now) {
         var all = new TreeMap<>(before);
@@ -24,8 +24,8 @@ class Rules {
         return all;
     }
 
-    /// G1: a heartbeat acknowledges revocations only if the member knew of them when it sent it. One that was under way
-    /// for long may lack a partition because the member had not got it yet.
+    /// G1: a heartbeat acknowledges revocations only if the member knew of them when it sent it. A delayed heartbeat
+    /// may lack a partition because the member had not got it yet.
     boolean acknowledges(CurrentAssignment current, int memberEpoch) {
         return memberEpoch == current.epoch();
     }
@@ -35,24 +35,24 @@ class Rules {
         return current.ownsSince(partition, memberEpoch);
     }
 
-    /// G1, G3: a new life of a member starts a new epoch, so that the one before is fenced.
+    /// G1, G3: a new incarnation of a member starts a new epoch, so that the one before is fenced.
     CurrentAssignment rejoined(CurrentAssignment former, int newEpoch) {
         return former.rejoined(newEpoch);
     }
 
-    /// G3: above all epochs of the group and of the members that go, so that no member's epoch repeats.
+    /// G3: the next epoch exceeds those of the group and of the departing members, so that no member epoch repeats.
     int nextGroupEpoch(int groupEpoch, int formerMemberEpoch) {
         return Math.incrementExact(Math.max(groupEpoch, formerMemberEpoch));
     }
 
-    /// G3: as long as somebody is there to read on, nothing expires, not even while nobody reads (KAFKA-13636).
+    /// G3: offsets never expire while the group has members, even idle ones (KAFKA-13636).
     ///
-    /// @param hasClassicMembers of whom the group's records say nothing
+    /// @param hasClassicMembers passed separately, because classic members have no records
     boolean mayExpire(Group group, boolean hasClassicMembers) {
         return group.members().isEmpty() && !hasClassicMembers;
     }
 
-    /// G3: what a member of a classic group says counts in the generation that it names, and in no later one.
+    /// G3: a classic member's request is valid only in the generation that it names.
     boolean isOfGeneration(int named, int present) {
         return named == present;
     }
@@ -62,7 +62,7 @@ class Rules {
         return assignment;
     }
 
-    /// Whether an offset is what this very request has stored: its answer was lost, and it came again.
+    /// Returns whether this request already stored the offset, and is being retried after a lost response.
     boolean isStoredBy(CommittedOffset offset, Optional<UUID> request) {
         return request.isPresent() && offset.request().equals(request);
     }
@@ -78,33 +78,33 @@ class Rules {
         store.replay(record);
     }
 
-    /// M3: topics that are older than what the records know say nothing about what is gone.
+    /// M3: metadata older than the records cannot prove that a topic was deleted.
     boolean mayBelieve(Topics topics, long metadataIndexKnown) {
         return topics.metadataIndex() >= metadataIndexKnown;
     }
 
-    /// G4: a coordinator that was paused reads first what has come meanwhile.
+    /// G4: after a pause, a coordinator reads its queued heartbeats before it fences a member.
     boolean mayFence(Session session, MemberMetadata metadata, long nowMillis) {
         return session.look(metadata, nowMillis);
     }
 
-    /// G4: who is silent for longer than it said it would be, is gone.
+    /// G4: a member that is silent for its session timeout is removed.
     boolean isSilentTooLong(long silentMillis, MemberMetadata metadata) {
         return silentMillis >= metadata.sessionMillis();
     }
 
-    /// G4: who keeps what others wait for, is gone.
+    /// G4: a member that holds revoked partitions for its rebalance timeout is removed.
     boolean isRevokingTooLong(long revokingMillis, MemberMetadata metadata) {
         return revokingMillis >= metadata.rebalanceMillis();
     }
 
-    /// G4: how long a group rests after its partitions were shared out. With each change the members that it
-    /// concerns are told and answer, so a large group whose members come one by one would never get to an end.
+    /// G4: returns the cooldown after an assignment. Each change costs a round trip with the affected members, so
+    /// without it a large group whose members join one by one would never stabilize.
     long restMillis(int members, int partitions) {
         return Math.max(0, members + partitions - SIZE_WITHOUT_REST) / SIZE_PER_REST_MILLI;
     }
 
-    /// What of a revocation a heartbeat leaves to be acknowledged: what the member says that it still owns.
+    /// Returns the revoked partitions that the member still reports as owned.
     NavigableMap<TopicPartition, Integer> leftToRevoke(CurrentAssignment current, NavigableSet<TopicPartition> owned) {
         var left = new TreeMap<>(current.revoking());
         left.keySet().retainAll(owned);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// What the coordinator remembers of a member without writing it down. It begins anew with each coordinator.
+/// The in-memory state of a member. Each new coordinator starts it afresh.
 final class Session {
     /// Since when each revoked partition has not been acknowledged.
     private final NavigableMap<TopicPartition, Long> revokedAtMillis = new TreeMap<>();
@@ -59,15 +59,15 @@ final class Session {
         waiter = Optional.empty();
     }
 
-    /// When something has to be done about the member if nothing happens.
+    /// Returns the time of the next expiry check, or the deadline of the waiting heartbeat if that is earlier.
     long dueAtMillis(MemberMetadata metadata) {
         var due = sessionExpiry.dueAtMillis(overdueAtMillis(metadata), shorterMillis(metadata));
         return waiter.isPresent() ? Math.min(due, waiter.get().untilMillis()) : due;
     }
 
-    /// Looks for the member.
+    /// Runs an expiry check.
     ///
-    /// @return whether its time is over
+    /// @return whether the member may be fenced
     boolean look(MemberMetadata metadata, long nowMillis) {
         return sessionExpiry.look(overdueAtMillis(metadata), shorterMillis(metadata), nowMillis);
     }

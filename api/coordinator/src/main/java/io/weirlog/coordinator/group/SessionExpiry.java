@@ -5,7 +5,7 @@ package io.weirlog.coordinator.group;
 /// After a pause of its process, a coordinator may still have unread heartbeats. So it checks a member some time before
 /// it may fence it. If that check or the fencing runs late, it waits the same time again.
 final class SessionExpiry {
-    /// The time between the look and the fencing is this part of a session.
+    /// The session timeout divided by this number is the delay between the early check and the fencing.
     private static final int LOOKS_PER_SESSION = 4;
 
     private long lookedAtMillis;
@@ -14,17 +14,17 @@ final class SessionExpiry {
         lookedAtMillis = nowMillis;
     }
 
-    /// When to look next.
+    /// Returns the time of the next check.
     ///
-    /// @param overdueAtMillis when the member's time is over if nothing is heard of it
+    /// @param overdueAtMillis the time at which the member expires without a further heartbeat
     long dueAtMillis(long overdueAtMillis, int sessionMillis) {
         var lookAt = overdueAtMillis - patienceMillis(sessionMillis);
         return lookedAtMillis < lookAt ? lookAt : fencedAtMillis(overdueAtMillis, sessionMillis);
     }
 
-    /// Looks for the member.
+    /// Runs an expiry check.
     ///
-    /// @return whether its time is over, and the coordinator has been awake for the last part of it
+    /// @return whether the timeout has passed, and the coordinator was running during its last part
     boolean look(long overdueAtMillis, int sessionMillis, long nowMillis) {
         var lookAt = overdueAtMillis - patienceMillis(sessionMillis);
         var fencedAt = fencedAtMillis(overdueAtMillis, sessionMillis);

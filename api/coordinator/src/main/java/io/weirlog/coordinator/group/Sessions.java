@@ -34,7 +34,7 @@ final class Sessions {
         return deadlines.nextMillis();
     }
 
-    /// Members that are due by now, the longest first.
+    /// Returns the members that are due, earliest deadline first.
     List<MemberKey> due(long nowMillis) {
         return deadlines.due(nowMillis);
     }
