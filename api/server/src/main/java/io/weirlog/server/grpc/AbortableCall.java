@@ -38,7 +38,7 @@ public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> 
         }
     }
 
-    /// Tells the client why.
+    /// Closes the call with the problem as its status.
     public synchronized void end(Problem problem) {
         if (!ended) {
             fromOutside = true;
@@ -46,7 +46,7 @@ public final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> 
         }
     }
 
-    /// Whether the service does not know yet that the call is over.
+    /// Returns whether the call was closed without the service's knowledge.
     public boolean wasEndedFromOutside() {
         return fromOutside;
     }

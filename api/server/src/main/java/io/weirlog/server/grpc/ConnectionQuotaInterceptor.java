@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Refuses the calls of a connection for which their user's quota has no place. It sees a call after its login.
+/// Refuses the calls of a connection that exceeds its user's connection quota. Runs after authentication.
 ///
 /// A gRPC connection counts for each user from that user's first call until the connection ends. An HTTP connection
 /// counts only during its calls, because an idle one gives way to any new one.

@@ -33,10 +33,10 @@ import io.weirlog.v1.WriteRequest;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What methods take that write, read, and keep what groups and transactions are at: as in Kafka.
+/// Defines the permissions of the producer, consumer, group and transaction RPCs. They follow Kafka's.
 final class DataRpcs {
     private static final String OWN = "WRITE transactional id";
-    /// Asked for with each append on a stream.
+    /// A constant, because it is checked for every append on a stream.
     private static final List<RequiredPermission> WRITE_SOME =
             List.of(new RequiredPermission.Some(WRITE, ResourceType.TOPIC));
 
@@ -54,7 +54,7 @@ final class DataRpcs {
                                 DataRpcs::append)
                         .withoutHttp()
                         .counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
-                // Each append is judged by itself, by the stream: one that is refused does not end it.
+                // The stream authorizes each append separately. A denied append does not end the stream.
                 Rpc.writing(
                         ProducerServiceGrpc.getProduceMethod(),
                         "WRITE some topic; for each append as Append",
@@ -205,8 +205,8 @@ final class DataRpcs {
         return topics(operation, partitions.stream().flatMap(each -> names(each.getTopic(), each.getTopicId(), image)));
     }
 
-    /// Groups take the id if there is one, whatever the name beside it says. An id that nobody knows is nothing that a
-    /// right could be to.
+    /// Returns the topic names to authorize: the one that the id resolves to, and the given one. Groups prefer the id
+    /// even if the name differs. An unknown id needs no permission.
     private static Stream<String> names(String topic, ByteString id, MetadataImage image) {
         var byId = Uuids.topicId(id).flatMap(image::topic).map(TopicImage::name);
         return Stream.concat(byId.stream(), Stream.of(topic).filter(name -> !name.isEmpty()));

@@ -44,15 +44,15 @@ public final class GrpcListener implements ClientListener {
     /// Room in a message for everything that is not the batch.
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
-    /// A client that is silent for so long is asked whether it is there: one that has vanished without a word holds
-    /// partitions of its group as long as its connection counts as open.
+    /// The idle time before a keepalive ping. A vanished client keeps its group's partitions until its connection is
+    /// closed.
     private static final int CLIENT_ASKED_AFTER_SECONDS = 10;
-    /// A slow link has to bring what was sent before the question first.
+    /// The keepalive timeout. It allows a slow link to deliver the data queued ahead of the ping.
     private static final int CLIENT_ANSWER_SECONDS_MAX = 20;
-    /// A connection may open so many calls more than its address may have: these are told why they are refused.
-    /// Beyond, a client waits by itself until others have ended.
+    /// A connection may open this many calls beyond its address's limit, so that they are refused with a reason. The
+    /// client queues any further calls until others end.
     private static final int REFUSED_CALLS_MAX = 100;
-    /// Calls that are begun and cancelled at once cost work and count for nobody.
+    /// Limits calls that are cancelled right after they start. They cost work but count against no other limit.
     private static final int CANCELLED_CALLS_MAX = 20_000;
 
     private static final int CANCELLED_CALLS_SECONDS = 10;
@@ -64,10 +64,10 @@ public final class GrpcListener implements ClientListener {
     private final OpenStreams streams;
     private volatile boolean serving;
 
-    /// @param limiter bounds what comes in, where `security` lets it see the connections
-    /// @param clients told of the connections
-    /// @param guards see each call, the last one first
-    /// @param streams those that the services hold open, also for clients of other brokers
+    /// @param limiter limits inbound requests, if `security` gives it access to the connections
+    /// @param clients notified of the connections
+    /// @param guards interceptors for every call; the last one runs first
+    /// @param streams the services' open streams, including those that other brokers forward
     public GrpcListener(
             InetSocketAddress address,
             ServerCredentials security,
@@ -113,13 +113,13 @@ public final class GrpcListener implements ClientListener {
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
     }
 
-    /// Reflection under its former name too: tools that are a few years old know no other.
+    /// Returns the reflection service under its former name, the only one that older tools know.
     @SuppressWarnings("deprecation")
     private static BindableService olderReflection() {
         return ProtoReflectionService.newInstance();
     }
 
-    /// Lets calls in. Before, the port is known, but every call is told to try again.
+    /// Starts accepting calls. Until then the port is bound, but service calls fail with a retryable error.
     @Override
     public void serve() {
         serving = true;
@@ -138,8 +138,8 @@ public final class GrpcListener implements ClientListener {
         }
     }
 
-    /// Appends never block, so they stay on the network's threads: one hand-over less for each. All else may wait for a
-    /// disk or for the metadata and gets the executor.
+    /// Chooses a call's executor. Appends never block, so they stay on the network threads and save a thread handoff.
+    /// Other calls may wait for a disk or for metadata, and use the default executor.
     private static final class ByMethod implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
@@ -148,7 +148,7 @@ public final class GrpcListener implements ClientListener {
         }
     }
 
-    /// To the same services, from this process.
+    /// Returns an in-process channel to the same services.
     public Channel local() {
         return local.channel();
     }

@@ -10,8 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/// Services that are called from this process, with deadlines and errors as if they were called from afar, and without
-/// a network between.
+/// Serves in-process calls with the same deadlines and errors as remote calls.
 public final class LocalCalls implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;

@@ -34,7 +34,7 @@ public final class MonitoringInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         var origin = RequestOrigin.of(call.getAttributes(), headers);
         var arriving = Optional.ofNullable(InboundRequest.KEY.get());
-        // Open methods have a bound of their own, and take no places from the users at their address.
+        // Methods without a login have their own limit, and do not count against the limit of their address.
         var client = Optional.of(origin.client())
                 .filter(_ -> arriving.filter(InboundRequest::isOpen).isEmpty());
         if (!peers.tryTake(client, 1)) {
@@ -69,8 +69,9 @@ public final class MonitoringInterceptor implements ServerInterceptor {
                 super.onCancel();
             }
 
-            // gRPC closes a call by itself whose message cannot be read, and then tells the service that it has
-            // ended well. A stream would live on without its client, and so would its member of a group.
+            // Treats a completion that the service did not cause as a cancellation. gRPC itself closes a call with an
+            // unreadable message, and then reports a normal completion. The stream and its group member would otherwise
+            // outlive the client.
             @Override
             public void onComplete() {
                 if (answering.closed) {

@@ -13,10 +13,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The long-lived streams that are open: each is told to send a heartbeat from time to time, and all are told when the
-/// node is about to stop.
+/// Tracks the open long-lived streams. Triggers their periodic heartbeats and notifies them of a shutdown.
 public final class OpenStreams implements AutoCloseable {
-    /// A stream that has said nothing for so long says that it lives.
+    /// A stream sends a heartbeat after an interval without messages.
     public static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenStreams.class);
@@ -30,7 +29,7 @@ public final class OpenStreams implements AutoCloseable {
         /// Sends a heartbeat if nothing has been sent since the call before.
         void heartbeat();
 
-        /// Tells the client that the node stops within `grace`; perhaps more than once.
+        /// Notifies the client that the node stops within `grace`. May be called more than once.
         public void drain(Duration grace);
     }
 
@@ -46,7 +45,7 @@ public final class OpenStreams implements AutoCloseable {
 
     public void opened(OpenStream stream) {
         streams.add(stream);
-        // A client that knows no other address comes back over the connection that it has.
+        // Streams can still open during a drain: a client that knows no other address reuses its connection.
         draining.ifPresent(stream::drain);
     }
 
@@ -64,7 +63,8 @@ public final class OpenStreams implements AutoCloseable {
         tellAll(stream -> stream.drain(grace));
     }
 
-    /// One that fails, or finds no memory for a moment, keeps no other from being told, now or the next time.
+    /// Notifies every stream. An exception or a brief memory shortage in one affects neither the others nor later
+    /// rounds.
     private void tellAll(Consumer<OpenStream> news) {
         for (var stream : streams) {
             try {

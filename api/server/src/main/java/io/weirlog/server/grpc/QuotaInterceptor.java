@@ -25,7 +25,7 @@ import java.util.Set;
 /// Streams start at once and take a turn for each message, because clients take a silent stream for broken. A fetch
 /// takes the turn of its answer by itself.
 public final class QuotaInterceptor implements ServerInterceptor {
-    /// Milliseconds.
+    /// The trailer with the expected wait of the next request, in milliseconds.
     static final Metadata.Key<String> TOLD = Metadata.Key.of("weirlog-throttle-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Throttle throttle;
@@ -33,7 +33,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
     private final OpenStreams streams;
 
     /// @param chargedElsewhere names of listeners that have charged a request before they make calls for it
-    /// @param streams of the node
+    /// @param streams the node's open streams
     public QuotaInterceptor(Throttle throttle, Set<String> chargedElsewhere, OpenStreams streams) {
         this.throttle = throttle;
         this.chargedElsewhere = Set.copyOf(chargedElsewhere);
@@ -50,7 +50,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         origin.chargedBy(throttle);
-        // A port of this node makes calls for its clients. It has places for few, and they are for everybody.
+        // In-process calls come from another port of this node. Its few call slots are shared, so they must not wait.
         if (isLocal(call)) {
             origin.neverWaits();
         }
@@ -60,7 +60,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
                 || quotas.stream().noneMatch(origin::isLimited)) {
             return next.startCall(call, headers);
         }
-        // A call without a chance is refused before its request or its answer is read.
+        // Refuse a call that would wait too long before reading its request or producing its response.
         for (var key : quotas) {
             var wait = throttle.expectedWait(origin.client(), key);
             if (wait.compareTo(origin.mayWait() ? QuotaWait.WAIT_MAX : Duration.ZERO) > 0) {
@@ -92,8 +92,8 @@ public final class QuotaInterceptor implements ServerInterceptor {
         };
     }
 
-    /// Adds no pass over plain records. Protobuf caches each size, and the memory limit of an append and the encoding
-    /// of an answer need the same sizes.
+    /// Returns a message's size with its payloads. This costs no extra pass over plain records: protobuf caches sizes,
+    /// which the memory limit and the response encoding need anyway.
     static long sizeBytes(Object message) {
         return switch (message) {
             case Framed<?> framed -> {

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Bounds the wait of a gRPC call for its turn, in time and in memory.
 public final class QuotaWait implements OpenStreams.OpenStream {
-    /// A client that would have to wait longer hears when to come back, rather than to keep the call open.
+    /// A call that would wait longer is refused with a retry delay instead of being kept open.
     static final Duration WAIT_MAX = Duration.ofMinutes(1);
-    /// Each open call takes a place of its address, which other users may share.
+    /// Limits the waiting calls, because each counts against its address's limit, which other users may share.
     static final int CALLS_PER_ACCOUNT_MAX = 1_000;
 
     private static final int CALL_BYTES = 4 * 1024;
@@ -31,8 +31,8 @@ public final class QuotaWait implements OpenStreams.OpenStream {
     /// Waits for the turn of a unary call. The result fails with a [ProblemException] if the call must not wait, and
     /// is cancelled with the call.
     ///
-    /// @param messageBytes of a request that the call holds meanwhile
-    /// @param context of the call
+    /// @param messageBytes the size of the request that the call holds while it waits
+    /// @param context the call's context
     public static CompletableFuture<Void> await(Turn turn, long messageBytes, Context context, OpenStreams streams) {
         var granted = turn.granted();
         var origin = RequestOrigin.KEY.get(context);
@@ -44,7 +44,7 @@ public final class QuotaWait implements OpenStreams.OpenStream {
             wait.fail(refusal(turn));
             return granted;
         }
-        // It is slow, and everybody knows why.
+        // The quota explains the delay, so the call need not be reported as slow.
         origin.told();
         Context.CancellationListener cancelled = _ -> turn.withdraw();
         context.addListener(cancelled, Runnable::run);
@@ -67,7 +67,7 @@ public final class QuotaWait implements OpenStreams.OpenStream {
         return true;
     }
 
-    /// Tells the client when to come back.
+    /// Returns the quota error, which includes the retry delay.
     public static Problem refusal(Turn turn) {
         return ServerProblems.quotaExceeded(turn.quota(), turn.expectedWait());
     }
@@ -84,7 +84,7 @@ public final class QuotaWait implements OpenStreams.OpenStream {
         }
     }
 
-    /// A node that is about to stop waits for its calls.
+    /// Fails the wait, because a stopping node waits for all calls to end.
     @Override
     public void drain(Duration grace) {
         fail(ServerProblems.shuttingDown());

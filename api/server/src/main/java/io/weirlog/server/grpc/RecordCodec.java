@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Translates between plain records of the contract and record batches of the log.
 public final class RecordCodec {
     private static final long SECONDS_MAX = Long.MAX_VALUE / 1000 - 10;
-    /// Of the format: lengths, attributes and differences of one byte each.
+    /// The minimum size of an encoded record, with one byte for each length, attribute and delta field.
     private static final int RECORD_BYTES_MIN = 7;
 
     private RecordCodec() {}
@@ -64,13 +64,13 @@ public final class RecordCodec {
     /// @param whole whether the batches have no more of them
     public record Decoded(List<ConsumedRecord> records, boolean whole) {}
 
-    /// How much of its batches an answer may have.
+    /// Limits how many records and bytes one response takes from the batches.
     ///
-    /// @param bytes of records as they are without compression; the first one may be larger
+    /// @param bytes the uncompressed size of the records; the first record may exceed it
     public record Room(int records, long bytes) {}
 
-    /// Decodes the records of whole batches from `firstOffset` on, as far as there is room. Control batches are the
-    /// log's own business and left out, and so is what was aborted. The records end before a damaged batch.
+    /// Decodes the records from `firstOffset` on, within the limits of `room`. Skips control batches and aborted
+    /// batches. Stops before a damaged batch.
     ///
     /// @param batches whole batches between position and limit, in memory that does not change any more
     /// @param endOffset where the next read begins
@@ -117,7 +117,8 @@ public final class RecordCodec {
         return new Decoded(records, true);
     }
 
-    /// No more than the record takes in a batch that is not compressed: such batches are never cut for their bytes.
+    /// Returns a lower bound of the record's uncompressed size, so that the byte limit never splits an uncompressed
+    /// batch.
     private static long encodedBytesMin(ConsumedRecord record) {
         var bytes = (long) RECORD_BYTES_MIN
                 + record.getKey().size()
@@ -171,7 +172,7 @@ public final class RecordCodec {
         return Math.clamp(timestamp.getSeconds(), -SECONDS_MAX, SECONDS_MAX) == timestamp.getSeconds();
     }
 
-    /// Milliseconds since the epoch; finer parts are cut off, and of what is not possible as much as has to be.
+    /// Returns milliseconds since the epoch. Truncates finer precision and clamps out-of-range times.
     public static long millis(Timestamp timestamp) {
         return Math.clamp(timestamp.getSeconds(), -SECONDS_MAX, SECONDS_MAX) * 1000 + timestamp.getNanos() / 1_000_000;
     }

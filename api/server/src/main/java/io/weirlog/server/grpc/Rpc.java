@@ -12,9 +12,9 @@ import java.util.function.Function;
 
 /// A method that clients may call: its rights, whether HTTP offers it, and its quotas.
 ///
-/// @param words the rights for people, as in `docs/security.md`
-/// @param needs of one request, all of them; topics that it names by their ids alone are looked up in the image
-/// @param quotas that a call counts for
+/// @param words the rights as readable text, as in `docs/security.md`
+/// @param needs returns all permissions that a request requires; topic ids are resolved in the image
+/// @param quotas the quotas that a call is charged to
 public record Rpc(
         MethodDescriptor<?, ?> descriptor,
         Kind kind,
@@ -23,7 +23,7 @@ public record Rpc(
         Http http,
         List<QuotaKey> quotas) {
     public enum Kind {
-        /// Served without asking who calls, and without a quota.
+        /// Served without authentication or quota.
         OPEN,
         /// Changes nothing, and shows no records, users or rights. The contract cannot mark such a method: a new
         /// `idempotency_level` of a released method counts as a breaking change.
@@ -99,7 +99,7 @@ public record Rpc(
         return descriptor.getFullMethodName();
     }
 
-    /// @param request as its service gets it: batches come beside the message
+    /// @param request the request as its service receives it, possibly framed with batches
     public List<RequiredPermission> needs(Object request, MetadataImage image) {
         return needs.apply(message(request), image);
     }

@@ -183,7 +183,7 @@ public final class RpcTable {
                 cluster(QuorumServiceGrpc.getAddControllerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(QuorumServiceGrpc.getRemoveControllerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(QuorumServiceGrpc.getHashMetadataMethod(), Rpc.Kind.READING, DESCRIBE),
-                // They have in them what passwords are checked by.
+                // An export contains the password verifiers.
                 cluster(QuorumServiceGrpc.getExportMetadataMethod(), Rpc.Kind.CHANGING, ALTER));
     }
 
@@ -285,7 +285,7 @@ public final class RpcTable {
         return IDENTITY;
     }
 
-    /// Each topic once. Who names none must be somebody all the same.
+    /// Returns one permission per distinct topic. A request without topics still requires a login.
     static List<RequiredPermission> topics(Operation operation, Stream<String> names) {
         var needs = names.distinct()
                 .<RequiredPermission>map(name -> RequiredPermission.topic(operation, name))

@@ -38,7 +38,7 @@ final class ShutdownInterceptor implements ServerInterceptor, AutoCloseable {
         };
     }
 
-    /// Ends those that are open, and those that come.
+    /// Ends all open and future calls.
     @Override
     public void close() {
         closed = true;

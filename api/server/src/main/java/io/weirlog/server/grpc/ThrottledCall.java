@@ -74,7 +74,7 @@ final class ThrottledCall<Q, R> extends ServerCall.Listener<Q> {
             } else if (bytes == 0) {
                 service.onMessage(message);
             } else {
-                // The transport still counts the messages that have no batches beside them.
+                // The transport still accounts for the memory of messages that are not framed with batches.
                 var use = new Throttle.Use(QuotaKey.BYTES_WRITTEN_PER_SECOND, bytes);
                 atTurn(use, message instanceof Framed<?> ? bytes : 0, () -> service.onMessage(message), drop);
             }
@@ -114,7 +114,7 @@ final class ThrottledCall<Q, R> extends ServerCall.Listener<Q> {
         });
     }
 
-    /// gRPC ends calls whose service fails, but only sees what fails on its own threads.
+    /// Runs the queued events and ends the call if one throws. gRPC does that only for failures on its own threads.
     private void catchUp() {
         while (!waits && !missed.isEmpty()) {
             try {

@@ -29,7 +29,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/// Who clients are, and what they may do, for all ports of a node.
+/// Wires authentication and authorization for all ports of a node.
 public final class AccessControl implements AutoCloseable {
     /// Holds the connections of the metrics token, which stands for no user.
     private static final Admission SCRAPER = new Admission.User("auth.metrics.token.file");
@@ -39,7 +39,7 @@ public final class AccessControl implements AutoCloseable {
     private final FixedRights fixed;
     private final Optional<Enforced> enforced;
 
-    /// What there is unless `auth.mode` is off.
+    /// The components that exist unless `auth.mode` is off.
     private record Enforced(
             AclAuthorizer authorizer, AuthorizedStreams open, AuthInterceptor interceptor, AuditLog auditLog) {}
 
@@ -52,7 +52,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /// @param metadata has the users, their tokens and their rights
-    /// @param executor for logins that take some work
+    /// @param executor runs slow logins
     public static AccessControl open(
             NodeConfig.Auth config,
             TokenFiles tokens,
@@ -80,7 +80,7 @@ public final class AccessControl implements AutoCloseable {
                 authenticator, tokens, fixed, Optional.of(new Enforced(authorizer, open, interceptor, auditLog)));
     }
 
-    /// Fails if nobody has said what a method of these services takes.
+    /// Throws if a method of these services has no row in `RpcTable`.
     public static void requireRows(Collection<ServerServiceDefinition> services) {
         for (var service : services) {
             for (var method : service.getMethods()) {
@@ -102,7 +102,7 @@ public final class AccessControl implements AutoCloseable {
         return enforced.flatMap(_ -> fixed.newNameProblem(user));
     }
 
-    /// What the rules do not decide.
+    /// Returns the rights that do not depend on access rules.
     public FixedRights fixed() {
         return fixed;
     }
@@ -111,9 +111,9 @@ public final class AccessControl implements AutoCloseable {
         return enforced.<Authorizer>map(Enforced::authorizer).orElse(Authorizer.OPEN);
     }
 
-    /// What all calls of clients go through. With `auth.mode=off` it only finds their users.
+    /// Returns the interceptor for all client calls. With `auth.mode=off` it only identifies their users.
     ///
-    /// @param executor for logins that take some work
+    /// @param executor runs slow logins
     public ServerInterceptor interceptor(Executor executor) {
         return enforced.<ServerInterceptor>map(Enforced::interceptor)
                 .orElseGet(() -> new IdentifyingInterceptor(authenticator, executor));
@@ -121,7 +121,7 @@ public final class AccessControl implements AutoCloseable {
 
     /// Decides whether a client may read `/metrics`. May take as long as a login.
     ///
-    /// @param authorization the header by which it proves who it is
+    /// @param authorization the client's authorization header
     public Admission admitScrape(ClientIdentity client, Optional<String> authorization) {
         if (isMetricsToken(authorization)) {
             return SCRAPER;

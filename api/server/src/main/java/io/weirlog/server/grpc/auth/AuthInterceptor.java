@@ -42,7 +42,7 @@ final class AuthInterceptor implements ServerInterceptor {
     private final AuditLog auditLog;
     private final Executor executor;
 
-    /// @param executor for logins that take some work
+    /// @param executor runs slow logins
     AuthInterceptor(
             BrokerAuthenticator authenticator,
             AclAuthorizer authorizer,
@@ -90,7 +90,7 @@ final class AuthInterceptor implements ServerInterceptor {
     /// Authenticates and authorizes an HTTP request. May take as long as a login.
     Admission admission(ClientIdentity client, Optional<String> authorization, RequiredPermission need) {
         if (authorizer.enforces() && metadata.get().index() == 0) {
-            // Nobody's login could be found, and it would be told to be wrong.
+            // No metadata are loaded yet, so valid credentials would be reported as wrong.
             return new Admission.Refused(ServerProblems.starting());
         }
         var proved = client;
@@ -172,7 +172,7 @@ final class AuthInterceptor implements ServerInterceptor {
             ServerCallHandler<Q, R> next,
             Rpc rpc,
             Authentication authentication) {
-        // Before the service opens a stream, and before the first request is read: that may be large.
+        // Check the identity before the service opens a stream or reads the first request, which may be large.
         var client = authentication.origin().client();
         if (!authorizer.allows(client, SOMEBODY)) {
             return ServiceBuilder.refuse(call, AccessProblems.problem(client, SOMEBODY));

@@ -120,7 +120,7 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
         }
     }
 
-    /// A service that has begun a stream has to know that nobody listens any more.
+    /// Reports an aborted call as cancelled, so that the service releases its stream.
     @Override
     public void onComplete() {
         over();

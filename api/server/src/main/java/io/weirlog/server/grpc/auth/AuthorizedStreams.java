@@ -36,11 +36,11 @@ final class AuthorizedStreams implements AutoCloseable {
 
     private static final class Open {
         private final CallAuthorizer callAuthorizer;
-        /// By which it was looked at last. None at first: its login was checked by one that may have been replaced
-        /// before the call came here.
+        /// The access image of the last check. Initially empty, because the image used for the login may have been
+        /// replaced before the call was registered.
         private volatile Optional<AccessImage> seen = Optional.empty();
 
-        /// The admin token of that look: it changes without the metadata.
+        /// The admin token at the last check. It changes independently of the metadata.
         private volatile Optional<SecretBytes> adminToken = Optional.empty();
 
         Open(CallAuthorizer callAuthorizer) {
@@ -85,7 +85,7 @@ final class AuthorizedStreams implements AutoCloseable {
         calls.forEach((call, open) -> lapse(open, image, now).ifPresent(call::end));
     }
 
-    /// Why the call cannot go on.
+    /// Returns the reason why the call must end, if any.
     private Optional<Problem> reason(CallAuthorizer callAuthorizer, AccessImage image, boolean changed, Instant now) {
         if (!authorizer.enforces()) {
             // Nothing is refused, but an open stream goes on reporting the rights that it lacks.
@@ -112,7 +112,8 @@ final class AuthorizedStreams implements AutoCloseable {
         return callAuthorizer.withdrawn();
     }
 
-    /// A token may be revoked, a password changed. What an issuer has signed is good until it expires.
+    /// Returns whether the credentials are still valid. A token may have been revoked or a password changed. A token
+    /// signed by an issuer stays valid until it expires.
     private boolean isGood(Credentials shown) {
         try {
             return Credentials.quickly(authenticator, shown).isPresent() || shown instanceof Credentials.Bearer;

@@ -41,7 +41,7 @@ final class BufferingListener<Q> extends ServerCall.Listener<Q> {
         return listener;
     }
 
-    /// In order: what happens meanwhile waits for the monitor.
+    /// Replays the buffered events. New events wait for the monitor, which keeps the order.
     private synchronized void begin(ServerCall.Listener<Q> late) {
         early.forEach(news -> news.accept(late));
         early.clear();

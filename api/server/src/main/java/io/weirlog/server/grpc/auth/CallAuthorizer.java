@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 
 /// Authorizes the requests of one call, and remembers the permissions that a stream must keep.
 final class CallAuthorizer {
-    /// Stands for no rules at all.
+    /// Marks a permission that has not been confirmed against any rules.
     private static final Object UNCHECKED = new Object();
 
     private final Rpc rpc;
@@ -31,10 +31,9 @@ final class CallAuthorizer {
     private final AclAuthorizer authorizer;
     private final Supplier<MetadataImage> metadata;
     private final AuditLog auditLog;
-    /// What the requests so far needed, each with the rules by which the client had it: these are another object after
-    /// any change.
+    /// Maps each permission needed so far to the rules that granted it. Any change of rules creates a new object.
     private final Map<RequiredPermission, Object> met = new ConcurrentHashMap<>();
-    /// What is to be recorded once it is over.
+    /// Writes the audit entry when the call ends.
     private final AtomicReference<Optional<Consumer<Status>>> change = new AtomicReference<>(Optional.empty());
 
     CallAuthorizer(
@@ -59,7 +58,7 @@ final class CallAuthorizer {
         return rpc.kind() == Rpc.Kind.WRITING || rpc.kind() == Rpc.Kind.CHANGING;
     }
 
-    /// What is missing for the request; empty if nothing is.
+    /// Returns the denial if the client lacks a permission for the request.
     ///
     /// @param remembers whether [#withdrawn] is asked later
     Optional<Problem> refusal(Object request, boolean remembers) {
@@ -70,19 +69,19 @@ final class CallAuthorizer {
         return refusal;
     }
 
-    /// The same for a need that no request names. The stream has it from now on.
+    /// Authorizes a permission that no request names. The stream must keep it from now on.
     Optional<Problem> lastingRefusal(RequiredPermission need) {
         return authorize(List.of(need), true);
     }
 
     private Optional<Problem> authorize(List<RequiredPermission> needs, boolean remembers) {
         var rules = authorizer.rules();
-        // Almost all requests of a stream need what one before them did, and some needs take a look at each rule.
+        // Skip repeated checks: a stream's requests mostly need the same permissions, and some checks scan all rules.
         if (areMet(needs, rules)) {
             return Optional.empty();
         }
         if (remembers) {
-            // First: a right that is withdrawn from now on is missing here or there.
+            // Register before checking, so that either this check or the next recheck sees a concurrent withdrawal.
             needs.forEach(need -> met.putIfAbsent(need, UNCHECKED));
         }
         var refusal = missing(needs);
@@ -103,7 +102,7 @@ final class CallAuthorizer {
         return true;
     }
 
-    /// What the requests so far needed, and the client has no more.
+    /// Returns the denial if the client has lost a permission that earlier requests needed.
     Optional<Problem> withdrawn() {
         return missing(met.keySet());
     }
@@ -113,7 +112,7 @@ final class CallAuthorizer {
         return authorizer.missing(client, needs).map(need -> AccessProblems.problem(client, need));
     }
 
-    /// The call is over. Refusals have lines of their own.
+    /// Writes the call's audit entry, if it has one. Denials are logged separately.
     void ended(Status outcome) {
         change.getAndSet(Optional.empty()).ifPresent(recording -> recording.accept(outcome));
     }

@@ -14,21 +14,21 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// What the client may do whose call is being served, for services that judge by themselves: lists leave out what it
-/// may not know of, and a stream of appends answers each. Thread-safe.
+/// The rights of the current call's client, for services that check individual items: lists omit hidden items, and a
+/// Produce stream authorizes each append. Thread-safe.
 public final class CallRights {
     static final Context.Key<CallRights> KEY = Context.key("weirlog-call-rights");
 
-    /// Of calls that were judged elsewhere, and of all with `auth.mode=off`.
+    /// Allows everything. Used for calls that were authorized elsewhere, and for all calls with `auth.mode=off`.
     private static final CallRights ALL = new CallRights();
 
-    /// Rights that a stream uses at the same time; beyond, they are looked up each time.
+    /// The maximum number of cached rights per stream. Further rights are checked on every use.
     private static final int REMEMBERED_MAX = 1_000;
-    /// Longer than all names that there are.
+    /// Exceeds the length of every valid name. Rights on longer names are not cached.
     private static final int NAME_CHARS_MAX = 1_000;
 
     private final Optional<Caller> caller;
-    /// With the rules that allowed it: these are another object after any change.
+    /// Maps each cached right to the rules that granted it. Any change of rules creates a new object.
     private final Map<RequiredPermission, Object> allowed = new ConcurrentHashMap<>();
 
     private record Caller(
@@ -38,19 +38,19 @@ public final class CallRights {
         this.caller = Optional.empty();
     }
 
-    /// @param lasting judges a need that a stream keeps until it ends
+    /// @param lasting authorizes a permission that a stream must keep until it ends
     CallRights(
             AclAuthorizer authorizer, RequestOrigin origin, Function<RequiredPermission, Optional<Problem>> lasting) {
         this.caller = Optional.of(new Caller(authorizer, origin, lasting));
     }
 
-    /// Of the call that this thread is serving.
+    /// Returns the rights of the call that this thread is serving.
     public static CallRights current() {
         var rights = KEY.get();
         return rights == null ? ALL : rights;
     }
 
-    /// Whether the client may know that there is such a thing.
+    /// Returns whether the client may know that the resource exists.
     public boolean sees(ResourceType type, String name) {
         return caller.map(by -> by.authorizer().sees(by.origin().client(), type, name))
                 .orElse(true);
@@ -88,13 +88,13 @@ public final class CallRights {
         return sees(ResourceType.TOPIC, name);
     }
 
-    /// What to tell the client if its stream may not read a topic that a group assigns. If it may, the stream ends
-    /// when that right is withdrawn.
+    /// Returns the denial if the stream may not read a topic that its group assigns. If it may, the stream ends when
+    /// that right is withdrawn.
     public Optional<Problem> readRefusal(String topic) {
         return caller.flatMap(by -> by.lasting().apply(RequiredPermission.topic(Operation.READ, topic)));
     }
 
-    /// What to tell the client if it may not write there. Costs some ten nanoseconds after the first time.
+    /// Returns the denial if the client may not write to the topic. Takes tens of nanoseconds once cached.
     ///
     /// @param transactionalId empty if the records are in no transaction
     public Optional<Problem> writeRefusal(String topic, String transactionalId) {

@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What a call shows to prove who makes it, in its `authorization` header as in HTTP (RFC 6750, RFC 7617).
+/// The credentials in a call's `authorization` header, as in HTTP (RFC 6750, RFC 7617).
 sealed interface Credentials {
     Metadata.Key<String> HEADER = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -27,7 +27,7 @@ sealed interface Credentials {
         }
     }
 
-    /// Empty if there are none.
+    /// Parses the header. Returns empty if it is absent.
     static Optional<Credentials> of(Optional<String> header) throws LoginRefused {
         if (header.isEmpty()) {
             return Optional.empty();
@@ -50,13 +50,12 @@ sealed interface Credentials {
                 return new Basic(pair.substring(0, colon), pair.substring(colon + 1));
             }
         } catch (IllegalArgumentException e) {
-            // Told below.
+            // Reported below.
         }
         throw new LoginRefused("'authorization: Basic' is not followed by USER:PASSWORD in base64");
     }
 
-    /// The login if it takes hardly any work, such as a password that was right a moment ago; empty if it may take
-    /// long.
+    /// Returns the login if the check is cheap, as for a recently verified password. Returns empty if it may be slow.
     static Optional<Login> quickly(BrokerAuthenticator authenticator, Credentials shown) throws LoginRefused {
         return switch (shown) {
             case Bearer(var token) -> authenticator.knownToken(token);

@@ -18,7 +18,7 @@ final class IdentifyingInterceptor implements ServerInterceptor {
     private final BrokerAuthenticator authenticator;
     private final Executor executor;
 
-    /// @param executor for logins that take some work
+    /// @param executor runs slow logins
     IdentifyingInterceptor(BrokerAuthenticator authenticator, Executor executor) {
         this.authenticator = authenticator;
         this.executor = executor;
@@ -76,7 +76,7 @@ final class IdentifyingInterceptor implements ServerInterceptor {
             var login = Credentials.login(authenticator, shown);
             origin.proved(origin.client().provedToBe(login.user()));
         } catch (LoginRefused _) {
-            // The caller stays what its connection has proved.
+            // The caller keeps the identity of its connection.
         }
     }
 }

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// One call of `AccessService.Login`: an exchange, and a token for the calls that follow.
+/// One call of `AccessService.Login`. Runs a SCRAM exchange and issues a token for later calls.
 public final class LoginCall implements StreamObserver<LoginRequest> {
     private static final long SECONDS_MAX = 30;
 
@@ -33,7 +33,7 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private Optional<Begun> begun = Optional.empty();
 
-    /// @param users from before the exchange
+    /// @param users the access image from before the exchange
     private record Begun(ScramExchange exchange, AccessImage users) {}
 
     /// @param authorizer records the login or its refusal

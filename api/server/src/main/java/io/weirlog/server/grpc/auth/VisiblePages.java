@@ -28,7 +28,7 @@ public final class VisiblePages<T> {
     /// @param problems why items may be missing
     public record Page<T>(List<T> items, String next, List<Problem> problems) {}
 
-    /// @param sizeMax of the pages that `source` makes
+    /// @param sizeMax the maximum page size of `source`
     public VisiblePages(CallRights rights, ResourceType type, Function<T, String> name, Source<T> source, int sizeMax) {
         this.rights = rights;
         this.type = type;
@@ -56,7 +56,8 @@ public final class VisiblePages<T> {
             if (!seen.isEmpty()) {
                 return ending(seen, page);
             }
-            // Whoever did not answer would be waited for again and again: the problems say that the list is not whole.
+            // Stop at a problem, or every page would wait for the same silent broker. The problems mark the list as
+            // incomplete.
             return page.problems().isEmpty()
                     ? page(page.next(), size, sizeMax)
                     : CompletableFuture.completedFuture(new Page<>(seen, "", page.problems()));

@@ -8,7 +8,7 @@ import io.weirlog.v1.GroupDelayKind;
 import java.util.Collection;
 import java.util.List;
 
-/// What keeps groups from being stable, as messages.
+/// Converts the reasons why a group is not stable to protobuf.
 final class GroupDelays {
     private GroupDelays() {}
 

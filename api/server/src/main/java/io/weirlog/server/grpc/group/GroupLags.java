@@ -48,7 +48,7 @@ final class GroupLags {
         return ends.list(queries).thenApply(listed -> with(group, listed));
     }
 
-    /// Where the group reads on; without a commit it would begin at the front, as far as anybody here knows.
+    /// Returns the group's next read position. Without a commit, the log's start is assumed.
     private static StartPosition next(GroupOffset offset) {
         return offset.hasCommitted() ? NegativeOffsets.position(offset.getCommitted()) : EARLIEST;
     }
@@ -73,7 +73,7 @@ final class GroupLags {
         return answer.build();
     }
 
-    /// Empty if nothing is known of any of them.
+    /// Returns the total lag in records and the highest age, or empty if no partition's lag is known.
     private static Optional<GroupLag> sum(List<GroupOffset> offsets) {
         var known = offsets.stream().filter(GroupOffset::hasLagRecords).toList();
         return known.stream()
@@ -87,7 +87,7 @@ final class GroupLags {
                         .build());
     }
 
-    /// @param listed the next of it are the partition's three
+    /// @param listed yields this partition's earliest, latest and next offsets, in that order
     private static GroupOffset with(GroupOffset offset, Iterator<ListedOffset> listed, long nowMillis) {
         var earliest = listed.next();
         var latest = listed.next();
@@ -108,7 +108,7 @@ final class GroupLags {
                 lag = Math.min(lag, at.getUnreadRecords());
             }
             answer.setLagRecords(lag);
-            // What was committed may be deleted by now: then the first record that is left counts.
+            // If the committed offset was deleted, the age is that of the first remaining record.
             var unread = next < earliest.getOffset() ? earliest : at;
             if (lag == 0) {
                 answer.setLagAge(Duration.getDefaultInstance());

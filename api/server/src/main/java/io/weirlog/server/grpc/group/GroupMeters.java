@@ -38,9 +38,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How far those groups are behind that this broker coordinates. They are looked at now and then, one after the other:
-/// a scrape waits for nothing, and shows what was found last. However many groups there are, at most [#GROUPS_MAX] are
-/// looked at, and [#ROWS_MAX] rows told: those of the longest lag.
+/// Publishes lag metrics for the groups that this broker coordinates. Groups are measured periodically, one at a time,
+/// so a scrape never waits and shows the last result. At most [#GROUPS_MAX] groups are measured, and only the
+/// [#ROWS_MAX] rows with the longest lag are published.
 public final class GroupMeters implements AutoCloseable {
     static final int GROUPS_MAX = 1_000;
     static final int ROWS_MAX = 10_000;
@@ -61,12 +61,13 @@ public final class GroupMeters implements AutoCloseable {
     private final ScheduledFuture<?> timer;
     private volatile boolean closed;
 
-    /// What was found in one round. A row whose time nobody knows has records only: that is not the same as no lag.
+    /// The results of one round. A row with an unknown age has only a record count, because an age of 0 would mean no
+    /// lag.
     static final class Rows {
         final Map<Tags, Double> records = new HashMap<>();
         final Map<Tags, Double> seconds = new HashMap<>();
 
-        /// The partitions of a row have the sum of their records, and the longest that any has waited.
+        /// Adds a partition to a row, which sums the records and keeps the highest age.
         void add(Tags row, GroupOffset offset) {
             records.merge(row, (double) offset.getLagRecords(), Double::sum);
             if (offset.hasLagAge()) {
@@ -95,7 +96,7 @@ public final class GroupMeters implements AutoCloseable {
             GroupLags lags,
             LaggingGroups lagging) {}
 
-    /// @param executor where groups are waited for
+    /// @param executor runs the measurement rounds, which block
     GroupMeters(
             Sources sources,
             MeterRegistry registry,
@@ -148,7 +149,7 @@ public final class GroupMeters implements AutoCloseable {
                 lagging.measured(described, System.currentTimeMillis());
                 byTopic.add(described);
             } catch (ExecutionException | TimeoutException e) {
-                // It has another coordinator by now, or none: the rest are told without it.
+                // The group's coordinator has moved or is unavailable. Publish the other groups without it.
                 LOG.debug("could not measure the lag of group {}", group.getGroupId(), e);
                 complete = false;
             }
@@ -191,7 +192,7 @@ public final class GroupMeters implements AutoCloseable {
 
     private void add(DescribeGroupResponse group, Rows rows) {
         for (var offset : group.getOffsetsList()) {
-            // Of a partition whose leader could not be asked nothing is known.
+            // The lag is unknown if the partition's leader was unreachable.
             if (offset.hasLagRecords()) {
                 rows.add(tags(group.getGroupId(), offset), offset);
             }

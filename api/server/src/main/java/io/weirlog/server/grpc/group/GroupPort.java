@@ -11,8 +11,8 @@ import io.weirlog.v1.LeaveRequest;
 import io.weirlog.v1.LeaveResponse;
 import java.util.concurrent.CompletableFuture;
 
-/// The coordinators of groups, wherever they are. All answers fail with what the client is to be told
-/// ([ProblemException]), and come on any thread.
+/// Calls the group coordinators on any broker. The futures complete on any thread, and fail with a [ProblemException]
+/// for the client.
 public interface GroupPort {
     /// @param waitMillisMax how long to look for the coordinator and to wait for its answer
     CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request, long waitMillisMax);
@@ -21,7 +21,7 @@ public interface GroupPort {
 
     CompletableFuture<CommitOffsetsResponse> commit(CommitOffsetsRequest request, long waitMillisMax);
 
-    /// Tells that a partition's log has come so far: a commit up to there is not beyond its end.
+    /// Records that a partition's log has reached `end`, so commits up to that offset are within the log.
     void reached(TopicPartition partition, long end);
 
     CompletableFuture<FetchOffsetsResponse> offsets(FetchOffsetsRequest request, long waitMillisMax);

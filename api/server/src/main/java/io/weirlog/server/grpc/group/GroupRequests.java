@@ -33,7 +33,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// What messages ask of a group's machine. It judges what they say; here only what cannot even be said is refused.
+/// Converts protobuf messages to requests for the group state machine, which validates them. Only messages that cannot
+/// be converted are refused here.
 public final class GroupRequests {
 
     private GroupRequests() {}
@@ -147,8 +148,8 @@ public final class GroupRequests {
                 request.getRequireStable() || !request.getMemberId().isEmpty()));
     }
 
-    /// A question that is refused if the member of a commit is none. It is about a partition that no topic has: no
-    /// transaction can have an offset pending for it, which would be refused, too.
+    /// Builds an offset fetch that fails if the commit's member is not in the group. It names a partition that cannot
+    /// exist, because a pending transactional offset would also make the fetch fail.
     public static FetchOffsetsRequest memberCheck(CommitOffsetsRequest commit) {
         var first = commit.getOffsets(0);
         return FetchOffsetsRequest.newBuilder()
@@ -170,7 +171,7 @@ public final class GroupRequests {
                 request.getValidateOnly()));
     }
 
-    /// In the order of the request, unknown ones too.
+    /// Returns the partitions in request order, including unknown ones.
     static List<TopicPartition> partitions(List<TopicPartitions> messages, MetadataImage image) {
         var all = new ArrayList<TopicPartition>();
         for (var message : messages) {
@@ -181,7 +182,7 @@ public final class GroupRequests {
         return all;
     }
 
-    /// Only what is already an offset: times and ends are looked up before ([OffsetResets]).
+    /// Accepts only explicit offsets. [OffsetResets] resolves timestamps and log ends beforehand.
     static Read<GroupRequest> setOffsets(SetOffsetsRequest request, MetadataImage image) {
         var offsets = new ArrayList<GroupRequest.OffsetCommit>(request.getOffsetsCount());
         for (var reset : request.getOffsetsList()) {

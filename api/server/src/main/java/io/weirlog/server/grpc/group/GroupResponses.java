@@ -41,7 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// What a group's machine replies, as messages.
+/// Converts the replies of the group state machine to protobuf.
 final class GroupResponses {
     private GroupResponses() {}
 
@@ -86,7 +86,7 @@ final class GroupResponses {
         return result.build();
     }
 
-    /// The machine knows topics by their ids only, and one that does not exist has none.
+    /// Adds the topic's name to an unknown-partition error, because the state machine knows only topic ids.
     private static Problem problem(GroupReply.Refused refused, String group, String topic, int partition) {
         var problem = GroupProblems.problem(refused, group);
         return refused.reason() != GroupError.UNKNOWN_PARTITION || topic.isEmpty()
@@ -231,7 +231,7 @@ final class GroupResponses {
                 .build();
     }
 
-    /// A member of a classic group, as far as this API has words for it.
+    /// Describes a member of a classic group with the fields that this API has.
     private static GroupMember member(
             ClassicReply.MemberDescription member, int generation, List<TopicPartitions> assigned) {
         var metadata = member.metadata();

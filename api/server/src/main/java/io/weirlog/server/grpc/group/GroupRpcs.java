@@ -31,8 +31,8 @@ import java.util.function.Function;
 
 /// The RPCs that a group's coordinator answers.
 public final class GroupRpcs {
-    /// Waits for news at the first coordinator only. If each let it wait anew, a member whose coordinator moves
-    /// again and again would get no answer, and take itself for lost.
+    /// Long-polls only on the first attempt. Otherwise a member whose coordinator keeps moving would get no response
+    /// and assume that its session was lost.
     public static final CoordinatorCall<HeartbeatRequest, HeartbeatResponse, GroupRequest, GroupReply> HEARTBEAT = call(
                     GroupsServiceGrpc.getHeartbeatMethod(),
                     HeartbeatRequest::getGroupId,
@@ -96,7 +96,7 @@ public final class GroupRpcs {
                     GroupRequests::deleteOffsets,
                     (request, reply, coordinator, _) -> GroupResponses.deleted(request, reply, coordinator));
 
-    /// Of offsets that were looked up.
+    /// Takes only offsets that are already resolved.
     static final CoordinatorCall<SetOffsetsRequest, SetOffsetsResponse, GroupRequest, GroupReply> SET_OFFSETS = call(
             GroupsServiceGrpc.getSetOffsetsMethod(),
             SetOffsetsRequest::getGroupId,

@@ -64,9 +64,9 @@ public final class GroupServices implements AutoCloseable {
     private final OffsetCommits commits;
     private final GroupsApi api;
 
-    /// @param config of the groups that this broker coordinates
-    /// @param executor runs what may block
-    /// @param transactions asked before offsets are to be committed in one
+    /// @param config applies to the groups that this broker coordinates
+    /// @param executor runs blocking tasks
+    /// @param transactions confirms that a transaction is open before offsets are committed in it
     public GroupServices(
             GroupConfig config,
             TopicLookup topics,
@@ -113,7 +113,7 @@ public final class GroupServices implements AutoCloseable {
         return new OffsetCommits.Coordinator() {
             @Override
             public CompletableFuture<CommitOffsetsResponse> commit(CommitOffsetsRequest request, long waitMillisMax) {
-                // It may be sent more than once on its way.
+                // Add a request id, because the commit may be retried on its way to the coordinator.
                 var named = request.hasRequestId()
                         ? request
                         : request.toBuilder()
@@ -140,12 +140,11 @@ public final class GroupServices implements AutoCloseable {
         };
     }
 
-    /// To other brokers.
+    /// The dependencies that reach other brokers.
     public record Remote(Relay relay, LogEnds ends) {}
 
-    /// Ends a producer's transaction for the groups in a partition of `__offsets` that this broker coordinates:
-    /// their offsets are committed with it, or dropped. As [ReplicaManager#appendMarker], but what is done is
-    /// `AlreadyWritten`.
+    /// Ends a producer's transaction in a partition of `__offsets` that this broker coordinates, which commits or drops
+    /// its offsets. Works like [ReplicaManager#appendMarker], but reports success as `AlreadyWritten`.
     ///
     /// @param epochRises does not matter here: the marker has the number of its transaction
     /// @param deadlineNanos on the clock of [System#nanoTime]
@@ -154,7 +153,7 @@ public final class GroupServices implements AutoCloseable {
         return ends.end(partition, marker, deadlineNanos);
     }
 
-    /// Learns from the metadata what this broker leads.
+    /// Returns this broker's coordinators, which follow the partition leadership in the metadata.
     public Coordinators<GroupRequest, GroupReply> coordinators() {
         return coordinators;
     }
@@ -204,7 +203,7 @@ public final class GroupServices implements AutoCloseable {
         return lagging.worst();
     }
 
-    /// Tells how far behind the groups are that this broker coordinates.
+    /// Starts the lag metrics of the groups that this broker coordinates.
     public GroupMeters meters(MeterRegistry registry, BrokerHistory history, LagDetail detail, Duration interval) {
         return new GroupMeters(
                 new GroupMeters.Sources(calls, listing, lags, lagging),

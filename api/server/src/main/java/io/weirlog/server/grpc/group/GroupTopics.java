@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/// Partitions as messages name them: by the topic's name, its id, or both.
+/// Converts between partition ids and messages, which identify a topic by name, id or both.
 public final class GroupTopics {
     private GroupTopics() {}
 
-    /// A topic that is not there is left out: whoever owned some of it does not any more.
+    /// Returns the named partitions. Omits topic names that do not exist, since no member can own their partitions.
     static NavigableSet<TopicPartition> known(List<TopicPartitions> messages, MetadataImage image) {
         var all = new TreeSet<TopicPartition>();
         for (var message : messages) {
@@ -38,14 +38,14 @@ public final class GroupTopics {
         return Uuids.topicId(topicId).or(() -> image.topic(topic).map(TopicImage::id));
     }
 
-    /// The partition that a message names. Where there is none, one of a topic that does not exist: another one for
-    /// each name, so that requests with several unknown partitions name none of them twice.
+    /// Returns the partition that a message names, or a placeholder in a nonexistent topic. Each name gets its own
+    /// placeholder, so several unknown partitions do not look like duplicates.
     static TopicPartition partition(String topic, ByteString topicId, int number, MetadataImage image) {
         return id(topic, topicId, image)
                 .filter(_ -> number >= 0)
                 .map(id -> new TopicPartition(id, number))
                 .orElseGet(() -> {
-                    // Ids of topics are random, and none of those is ever one of a name.
+                    // Topic ids are random UUIDs, which never equal a name-based UUID.
                     var name = UUID.nameUUIDFromBytes(
                             ByteString.copyFromUtf8(topic).concat(topicId).toByteArray());
                     return new TopicPartition(new TopicId(name), number & Integer.MAX_VALUE);
@@ -56,7 +56,7 @@ public final class GroupTopics {
         return image.topic(id).map(found -> found.name()).orElse("");
     }
 
-    /// By topic, with the names that the topics have now.
+    /// Groups the partitions by topic and adds the topics' current names.
     public static List<TopicPartitions> messages(Collection<TopicPartition> partitions, MetadataImage image) {
         NavigableMap<TopicId, TopicPartitions.Builder> topics = new TreeMap<>();
         for (var partition : partitions) {

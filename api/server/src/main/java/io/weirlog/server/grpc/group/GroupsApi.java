@@ -17,7 +17,7 @@ import io.weirlog.v1.HeartbeatResponse;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/// The service as clients call it: brings each call to the coordinator of its group, wherever that is.
+/// The client-facing group service. Routes each call to its group's coordinator.
 public final class GroupsApi {
     private static final long WAIT_MILLIS_DEFAULT = 15_000;
 
@@ -74,7 +74,7 @@ public final class GroupsApi {
         return calls.call(call, request, waitMillis());
     }
 
-    /// A member that has no id yet gets one here: so it is the same one however often its coordinator has to be asked.
+    /// Assigns an id to a joining member that has none, so that retries to the coordinator use the same id.
     private CompletableFuture<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
         var named = request.getMemberId().isEmpty() && request.getMemberEpoch() == 0
                 ? request.toBuilder().setMemberId(UUID.randomUUID().toString()).build()

@@ -6,11 +6,10 @@ import io.weirlog.replication.partition.PartitionView;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// How far partitions' logs have come at least, as this broker knows: by its own replicas, by what it has sent to
-/// readers, by what leaders have told it. The truth may be further on. Thread-safe.
+/// Tracks lower bounds of the partitions' log ends. They come from local replicas, records sent to readers, and
+/// leaders' responses. Thread-safe.
 ///
-/// A log that has come so far does not go back, but by an unclean election. What is known is too much then, until the
-/// log has grown that far again.
+/// Only an unclean election shortens a log below its bound. The bound is then too high until the log has grown back.
 final class KnownEnds {
     private static final int PARTITIONS_MAX = 100_000;
 
@@ -41,19 +40,19 @@ final class KnownEnds {
                 .orElse(0L));
     }
 
-    /// The partition's log has come so far.
+    /// Records that the partition's log has reached `end`.
     void reached(TopicPartition partition, long end) {
         if (end <= 0) {
             return;
         }
         if (ends.size() >= PARTITIONS_MAX) {
-            // Deleted ones are among them. What is forgotten is asked for once more.
+            // Clearing drops deleted partitions. The others are looked up again when needed.
             ends.clear();
         }
         ends.merge(partition, end, Math::max);
     }
 
-    /// Whether the log surely has come so far.
+    /// Returns whether the log is known to have reached `end`.
     boolean hasReached(TopicPartition partition, long end) {
         var known = ends.get(partition);
         return (known != null && end <= known) || end <= replicas.reached(partition);

@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 /// Looks up offsets at whichever brokers lead the partitions.
 @FunctionalInterface
 public interface LogEnds {
-    /// One offset for each query, in their order. Never fails: what went wrong is in the offsets.
+    /// Returns one entry per query, in order. The future never fails: errors are reported in the entries.
     CompletableFuture<List<ListedOffset>> list(ListOffsetsRequest request);
 
-    /// As above.
+    /// Looks up a list of queries, which may be empty.
     default CompletableFuture<List<ListedOffset>> list(List<ListOffsetsPartition> queries) {
         return queries.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())

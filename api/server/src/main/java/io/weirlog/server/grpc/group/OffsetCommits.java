@@ -25,12 +25,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Commits offsets for clients, but none beyond the end of its partition's log: a group that read on from there would
-/// lack whatever comes until then, or be sent back to where its readers begin.
+/// Commits offsets for clients, and refuses offsets beyond the log's end. A group that resumed there would skip the
+/// records up to that offset, or be reset to its start position.
 ///
-/// The broker that the client asks looks at that, and not the coordinator, since it knows more of the logs: it has sent
-/// the records, or has a replica ([KnownEnds]). Only what is beyond all it knows costs a question to the leaders. One
-/// that does not answer in time does not keep its groups from committing.
+/// The broker that receives the commit checks this instead of the coordinator, because it has sent the records or has a
+/// replica ([KnownEnds]). Only offsets beyond the known ends need a request to the leaders. If a leader does not answer
+/// in time, the commit proceeds.
 final class OffsetCommits {
     static final long ASK_MILLIS_MAX = 1_000;
 
@@ -43,29 +43,29 @@ final class OffsetCommits {
     private final LogEnds ends;
     private final Coordinator coordinator;
     private final long askMillisMax;
-    /// Commits that had to ask, until they are answered: later ones of the same member wait, for the last one counts.
+    /// The pending commits that needed a lookup. Later commits of the same member wait for them, because the last one
+    /// wins.
     private final Map<Committer, CompletableFuture<?>> asking = new ConcurrentHashMap<>();
 
-    /// A partition that is committed for.
+    /// The partition of a committed offset.
     record Place(TopicPartition id, String topic) {}
 
     private record Committer(String group, String member) {}
 
-    /// What is beyond all that is known.
+    /// An offset beyond the known end of its log.
     ///
-    /// @param index in the request
+    /// @param index its position in the request
     private record Suspect(int index, Place place, OffsetCommit commit) {}
 
-    /// The group's own, wherever it is. Fails with what the client is to be told
-    /// ([ProblemException]).
+    /// The group's coordinator, on any broker. Calls fail with a [ProblemException] for the client.
     interface Coordinator {
         CompletableFuture<CommitOffsetsResponse> commit(CommitOffsetsRequest request, long waitMillisMax);
 
-        /// Stores nothing, and answers with no results; fails if the request's member is none, or none in its epoch.
+        /// Fails if the request's member or epoch is not current. Stores nothing and returns no results.
         CompletableFuture<CommitOffsetsResponse> checkMember(CommitOffsetsRequest request, long waitMillisMax);
     }
 
-    /// @param places finds the partition of a commit; empty: nobody can be asked how long its log is
+    /// @param places finds a commit's partition; empty if there is no leader to ask for the log's end
     /// @param askMillisMax how long the partitions' leaders are waited for
     OffsetCommits(
             Function<OffsetCommit, Optional<Place>> places,
@@ -80,7 +80,7 @@ final class OffsetCommits {
         this.askMillisMax = askMillisMax;
     }
 
-    /// A partition that is there and has a leader.
+    /// Returns the commit's partition if it exists and has a leader.
     static Optional<Place> place(OffsetCommit commit, MetadataImage image) {
         if (commit.getPartition() < 0) {
             return Optional.empty();
@@ -93,7 +93,7 @@ final class OffsetCommits {
                 .map(id -> new Place(id, GroupTopics.name(id.topicId(), image)));
     }
 
-    /// The partition's log has come so far.
+    /// Records that the partition's log has reached `end`.
     void reached(TopicPartition partition, long end) {
         known.reached(partition, end);
     }
@@ -161,7 +161,7 @@ final class OffsetCommits {
     }
 
     /// @param listed empty if nobody has answered in time
-    /// @return by their places in the request
+    /// @return the problems by index in the request
     private Map<Integer, Problem> refused(List<Suspect> suspects, List<ListedOffset> listed) {
         Map<Integer, Problem> problems = new HashMap<>();
         for (var i = 0; i < listed.size(); i++) {
@@ -184,7 +184,7 @@ final class OffsetCommits {
         return problems;
     }
 
-    /// Whether who has answered has been deposed since, and does not know it: the client has records of a later leader.
+    /// Returns whether a deposed leader has answered. That is so if the client has read records of a later epoch.
     private static boolean isFromEarlierLeader(ListedOffset end, OffsetCommit commit) {
         return commit.hasLeaderEpoch() && commit.getLeaderEpoch() > end.getLeaderEpoch();
     }

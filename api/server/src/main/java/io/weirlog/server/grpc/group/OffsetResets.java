@@ -33,8 +33,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// Sets a group's offsets to where people say in other words: the ends, a time, an age, so many records further. Looks
-/// that up where the partitions are led, and has the coordinator set what came out.
+/// Resets a group's offsets to a position, a timestamp, an age or a relative shift. Resolves each target at the
+/// partition's leader, then has the coordinator store the offsets.
 public final class OffsetResets {
     private static final int OFFSETS_MAX = 10_000;
 
@@ -83,7 +83,7 @@ public final class OffsetResets {
                 .thenComposeAsync(_ -> setFound(request, wanted, waitMillisMax), RequestOrigin.keptBy(Runnable::run));
     }
 
-    /// Names every partition.
+    /// Expands the request into one entry per partition.
     private Optional<Problem> expand(SetOffsetsRequest request, List<Wanted> wanted) {
         for (var reset : request.getOffsetsList()) {
             var number = reset.hasPartition() ? OptionalInt.of(reset.getPartition()) : OptionalInt.empty();
@@ -155,7 +155,7 @@ public final class OffsetResets {
                 .build();
     }
 
-    /// The time asked for; where none is, any: nobody looks at what comes back.
+    /// Returns the timestamp to look up. A reset without one gets a placeholder query whose result is ignored.
     private StartPosition time(OffsetReset reset) {
         var position = StartPosition.newBuilder();
         return switch (reset.getToCase()) {
@@ -187,7 +187,7 @@ public final class OffsetResets {
             case AGE -> one.found = OptionalLong.of(atTime.hasOffset() ? atTime.getOffset() : end);
             case SHIFT_BY -> {
                 var from = one.old.orElse(start);
-                // The shift is cut and not the sum: that of a very large one is none.
+                // Clamp the shift instead of the sum, which could overflow.
                 one.found = OptionalLong.of(from + Math.clamp(one.reset.getShiftBy(), start - from, end - from));
             }
             case TO_NOT_SET -> throw new IllegalStateException("refused before");

@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 public final class AtomicWrites {
     private final WriteAttempt.Dependencies shared;
 
-    /// Where records, offsets and receipts go. Each call fails with what a client would be told.
+    /// The destinations of records, offsets and receipts. Each call fails with an error meant for the client.
     public interface Logs {
         CompletableFuture<AppendResponse> append(AppendRequest request);
 
@@ -33,7 +33,7 @@ public final class AtomicWrites {
         CompletableFuture<Void> settle(JobReceipts receipts, WriteBegun transaction, long waitMillisMax);
     }
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     AtomicWrites(
             TopicLookup topics,
             CoordinatorCalls<TransactionRequest, TransactionReply> calls,

@@ -31,8 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// The questions of [LostMarkers]: brings each to the broker that must answer, and answers those for this
-/// broker.
+/// Routes the requests of [LostMarkers] to the responsible broker, and serves those addressed to this broker.
 final class LostMarkerCalls implements LostMarkers.Calls {
     private static final long WAIT_MILLIS_MAX = 2_000;
 

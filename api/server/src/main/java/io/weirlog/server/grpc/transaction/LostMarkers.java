@@ -47,7 +47,7 @@ final class LostMarkers {
     private final MarkerLeaders leaders;
     private final Executor executor;
 
-    /// The questions to other brokers, or to this one. Each is asked once, and fails with a [ProblemException].
+    /// The requests to this or other brokers. Each is sent once, and fails with a [ProblemException].
     interface Calls {
         CompletableFuture<FindOpenTransactionResponse> find(TopicPartition partition, long producerId);
 
@@ -56,7 +56,7 @@ final class LostMarkers {
                 TopicPartition coordinator, TransactionRequest.Release release);
     }
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     LostMarkers(TopicLookup topics, Calls calls, MarkerLeaders leaders, Executor executor) {
         this.topics = topics;
         this.calls = calls;
@@ -66,7 +66,7 @@ final class LostMarkers {
 
     /// Completes once the marker is committed. Fails with a [ProblemException].
     ///
-    /// @param rights of the caller, who learns only the transactional ids that it may know
+    /// @param rights the caller's rights; errors name only the transactional ids that it may see
     CompletableFuture<Void> abort(AbortTransactionRequest request, CallRights rights) {
         if (!request.getTransactionalId().isEmpty() || !request.hasPartition() || !request.hasProducerId()) {
             return ProblemException.failed(ServerProblems.invalidRequest(

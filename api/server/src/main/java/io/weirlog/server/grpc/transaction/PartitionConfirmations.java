@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// A transaction often begins in several partitions of a broker at once. Partitions that arrive before the request is
 /// sent join it. That adds no delay, and the coordinator appends one record instead of several.
 public final class PartitionConfirmations implements OpenTransactions {
-    /// How long a coordinator holds its answer while the markers of the transaction before are on their way.
+    /// How long a coordinator delays its answer while the previous transaction's markers are being written.
     private static final int END_MILLIS_MAX = 1_000;
     private static final long WAIT_MILLIS_MAX = 1_500;
 
-    /// All else may be better a little later.
+    /// The errors that mean the transaction is not open. Apart from fencing, all others may be transient.
     private static final Set<ErrorReason> NOT_OPEN = Set.of(
             ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN,
             ErrorReason.ERROR_REASON_TRANSACTION_ABORTED,
@@ -44,13 +44,13 @@ public final class PartitionConfirmations implements OpenTransactions {
     private final TopicLookup topics;
     private final CoordinatorCalls<TransactionRequest, TransactionReply> calls;
     private final Executor executor;
-    /// What has not left yet, and who waits for the answer. Guarded by itself.
+    /// The unsent requests, with a waiting future for each partition. Guarded by its own monitor.
     private final Map<Question, Map<TopicPartition, CompletableFuture<Confirmation>>> gathered = new HashMap<>();
 
-    /// Whether the producer's transaction is open; the partitions are told apart.
+    /// The part of a confirmation request that all its partitions share.
     private record Question(String transactionalId, Producer producer, boolean joins) {}
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     PartitionConfirmations(
             TopicLookup topics, CoordinatorCalls<TransactionRequest, TransactionReply> calls, Executor executor) {
         this.topics = topics;
@@ -65,8 +65,8 @@ public final class PartitionConfirmations implements OpenTransactions {
             return CompletableFuture.completedFuture(new Confirmation.NotOpen());
         }
         var question = new Question(transactionalId, new Producer(producerId, epoch), join);
-        // Without its topic no id was ever initialised, unless this broker has yet to hear of it, or of the feature
-        // level that brought transactions. Nobody who asks makes it.
+        // Without the transactions topic no id was ever initialised. Refresh the metadata first, in case this broker
+        // lacks the topic or the feature level. A confirmation never creates the topic.
         return TransactionsTopic.in(topics.image()).isPresent()
                 ? gather(question, id)
                 : topics.newest()
@@ -106,7 +106,8 @@ public final class PartitionConfirmations implements OpenTransactions {
         });
     }
 
-    /// Other answers may be due to one of the partitions, such as one that is being deleted.
+    /// Returns whether the answer holds for all partitions. Other answers may be caused by a single partition, such as
+    /// one that is being deleted.
     private static boolean isOfProducer(Confirmation answer) {
         return switch (answer) {
             case Confirmation.Open _, Confirmation.Fenced _ -> true;
@@ -136,7 +137,7 @@ public final class PartitionConfirmations implements OpenTransactions {
                 topics.self(), failure == null ? new IllegalStateException("an answer without content") : failure));
     }
 
-    /// What a leader makes of a problem of the coordinator.
+    /// Converts a coordinator's error to a confirmation result.
     public static Confirmation refused(Problem problem) {
         if (problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED) {
             return fenced(problem);

@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/// The service as clients call it: brings each call to the coordinator of its transactional id, wherever that is.
+/// The client-facing transaction service. Routes each call to the coordinator of its transactional id.
 public final class TransactionApi {
     /// Longer than any answer should take.
     private static final long WAIT_MILLIS_DEFAULT = 30_000;
@@ -92,7 +92,7 @@ public final class TransactionApi {
                 .orElseGet(() -> calls.callFromHere(call, request, ServiceBuilder.waitMillis(WAIT_MILLIS_DEFAULT)));
     }
 
-    /// It may be sent more than once on its way, and must not take over from itself.
+    /// Adds a request id if there is none, so that a retried request does not fence its own first attempt.
     private CompletableFuture<InitTransactionsResponse> initTransactions(InitTransactionsRequest request) {
         var named = request.hasRequestId()
                 ? request
@@ -175,7 +175,7 @@ public final class TransactionApi {
         };
     }
 
-    /// After a fault nobody else would give the memory back.
+    /// Builds the plan. Releases the request's memory on an exception, because it would otherwise leak.
     private WritePlans.Read read(WriteRequest request, Runnable begun) {
         try {
             return plans.read(request);

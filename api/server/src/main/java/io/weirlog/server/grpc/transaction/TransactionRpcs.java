@@ -43,7 +43,7 @@ import java.util.function.Function;
 
 /// The RPCs that a transaction's coordinator answers.
 final class TransactionRpcs {
-    /// How long a coordinator holds a new producer back for the markers of the one before. Then it is asked again.
+    /// How long a coordinator makes a new producer wait for its predecessor's markers. The request is then retried.
     private static final long MARKERS_WAIT_MILLIS = 1_000;
 
     static final CoordinatorCall<
@@ -161,7 +161,7 @@ final class TransactionRpcs {
         return new CoordinatorCall<>(rpc, id, routing, reader, writer);
     }
 
-    /// The kind of answer that belongs to the request.
+    /// Casts the reply to the type that the request expects.
     private static <R extends TransactionReply> R as(Class<R> kind, TransactionReply reply) {
         if (!kind.isInstance(reply)) {
             throw new IllegalStateException("an answer to another request: " + reply);
@@ -169,7 +169,7 @@ final class TransactionRpcs {
         return kind.cast(reply);
     }
 
-    /// A forwarded call carries its client, too.
+    /// Returns the client's user name, which forwarded calls also carry.
     private static String user() {
         return RequestOrigin.current().client().principalName();
     }
@@ -222,8 +222,8 @@ final class TransactionRpcs {
                         request.getWaitMillisMax()));
     }
 
-    /// The producer that is made for a request if no other is idle. Its name says which partition of `__transactions`
-    /// remembers the request.
+    /// Returns the transactional id to create for a request if no producer is idle. The id determines which partition
+    /// of `__transactions` stores the request.
     private static TransactionalId writer(BeginWriteRequest request) {
         return Uuids.uuid(request.getRequestId())
                 .map(TransactionalId::ofWriter)
@@ -285,7 +285,7 @@ final class TransactionRpcs {
                         user()));
     }
 
-    /// As much as there can be, for times beyond that: the machine refuses it.
+    /// Converts a duration to milliseconds, clamped to avoid overflow. The state machine refuses excessive values.
     static int millis(Duration duration) {
         var seconds = Math.clamp(duration.getSeconds(), -1_000_000, 1_000_000);
         return seconds * 1_000 + duration.getNanos() / 1_000_000;

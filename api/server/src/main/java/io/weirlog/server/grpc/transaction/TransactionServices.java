@@ -47,8 +47,8 @@ public final class TransactionServices implements AutoCloseable {
     private final LostMarkerCalls lostMarkerCalls;
     private final LostMarkers lostMarkers;
 
-    /// @param log where markers go that this broker is to write
-    /// @param executor runs what may block
+    /// @param log receives the markers that this broker writes
+    /// @param executor runs blocking tasks
     public TransactionServices(
             TopicLookup topics,
             ReplicaManager partitions,
@@ -91,7 +91,7 @@ public final class TransactionServices implements AutoCloseable {
                 transactions.idleMillisMax());
     }
 
-    /// Learns from the metadata what this broker leads.
+    /// Returns this broker's coordinators, which follow the partition leadership in the metadata.
     public Coordinators<TransactionRequest, TransactionReply> coordinators() {
         return coordinators;
     }
@@ -113,7 +113,7 @@ public final class TransactionServices implements AutoCloseable {
 
     /// For clients.
     ///
-    /// @param logs where the records and offsets of whole requests go
+    /// @param logs receives the records and offsets of atomic writes
     /// @param memory for requests that have not begun to be written yet
     public TransactionApi api(AtomicWrites.Logs logs, RequestMemory memory) {
         return new TransactionApi(topics, calls, listing, writes, logs, lostMarkers, memory);

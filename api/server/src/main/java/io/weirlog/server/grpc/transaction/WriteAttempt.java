@@ -56,7 +56,7 @@ final class WriteAttempt {
     private final long deadlineNanos;
     /// The partition of `__offsets` that takes the offsets, once there is such a topic.
     private final Optional<TopicPartition> group;
-    /// The same of `__queues`, for the receipts.
+    /// The partition of `__queues` that takes the receipts, once that topic exists.
     private final Optional<TopicPartition> queue;
     private volatile boolean failed;
 
@@ -173,15 +173,15 @@ final class WriteAttempt {
         return id.map(known -> shared.admission().counted(known, step)).orElse(step);
     }
 
-    /// Nothing is committed for a client that is gone. It may have been started again: then it finds the group's
-    /// offsets as they were, and writes the same records under another id.
+    /// Fails if the client has gone, so that nothing is committed. A restarted client would read the group's old
+    /// offsets and write the same records under another id.
     private CompletableFuture<Void> clientWaits() {
         return call.isCancelled()
                 ? ProblemException.failed(TransactionProblems.clientGone())
                 : CompletableFuture.completedFuture(null);
     }
 
-    /// Does not wait for the others once one has failed: none of them counts then.
+    /// Completes when all steps succeed, or at the first failure, which makes the other results irrelevant.
     private static CompletableFuture<Void> firstFailureOrAll(List<CompletableFuture<?>> all) {
         var result = CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
         for (var one : all) {
@@ -210,7 +210,7 @@ final class WriteAttempt {
                 .exceptionallyCompose(failure -> again(failure, () -> append(part, transaction)));
     }
 
-    /// What may pass is tried again, with the same numbers, as long as there is time and somebody waits.
+    /// Retries a transient failure with the same sequence numbers, while time remains and the client still waits.
     private CompletableFuture<WrittenRecords> again(
             Throwable failure, Supplier<CompletableFuture<WrittenRecords>> attempt) {
         var problem = Relay.problem(topics.self(), failure);

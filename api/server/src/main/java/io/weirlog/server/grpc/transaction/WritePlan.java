@@ -13,9 +13,10 @@ import io.weirlog.v1.RecordList;
 import java.util.List;
 import java.util.Optional;
 
-/// A request that is to be written as a whole, with a partition for each record.
+/// An atomic write whose records have been assigned to partitions.
 ///
-/// @param key under which the coordinator keeps the answer. Without one, no failure proves that nothing was written.
+/// @param key identifies the answer that the coordinator stores. Without it, no failure proves that nothing was
+///     written.
 /// @param parts no two are for the same partition
 public record WritePlan(
         Optional<WriteKey> key,
@@ -36,7 +37,7 @@ public record WritePlan(
         }
     }
 
-    /// The same, with no more time than that.
+    /// Returns a copy whose timeout is at most `millis`.
     WritePlan within(long millis) {
         return new WritePlan(key, parts, offsets, receipts, Math.min(timeoutMillis, millis));
     }

@@ -26,7 +26,7 @@ import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
-/// Reads requests that are to be written as a whole, and refuses what cannot be before anything is written.
+/// Converts atomic write requests into plans, and refuses invalid ones before anything is written.
 public final class WritePlans {
     private static final int TIMEOUT_MILLIS_DEFAULT = 30_000;
     private static final int TIMEOUT_MILLIS_MAX = 60_000;
@@ -39,7 +39,7 @@ public final class WritePlans {
         this.topics = topics;
     }
 
-    /// What a request comes to.
+    /// A request's plan, or its validation error.
     sealed interface Read {
         record Plan(WritePlan plan) implements Read {}
 
@@ -153,7 +153,7 @@ public final class WritePlans {
         }
     }
 
-    /// Of everything that is written. It tells a client's mistake from a repetition, and need not keep out anybody.
+    /// Hashes the request's content to distinguish a retry from a reused request id. It need not resist attacks.
     static long contentHash(WriteRequest request) {
         return hash(request.toBuilder().clearRequestId().clearTimeout().build());
     }
