@@ -63,6 +63,7 @@ class DocumentedCommandsTest {
             new Elsewhere(
                     " archive (list|restore|adopt)| log export | recovery choose | --keep-partitions < (invoices|cut|stray)\\.",
                     "needs a loss: the drills of api/cli run them"),
+            new Elsewhere(" archive (checkpoints|release|resume)", "needs a store: BackupDrillsTest runs them"),
             new Elsewhere(" archive verify", "needs a store: EachObjectTest runs it"),
             new Elsewhere(" migrate ", "needs a Kafka cluster: MigrateCommandTest has one"),
             new Elsewhere(
