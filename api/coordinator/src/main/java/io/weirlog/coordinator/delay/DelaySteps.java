@@ -10,7 +10,7 @@ public final class DelaySteps {
     /// A step may outlast the remaining time by this much. A delay of 8 s then takes one step instead of four.
     private static final long TOLERANCE_MILLIS = 500;
     private static final int POSTPONEMENTS_PER_STEP = 4;
-    /// 256 s.
+    /// The longest step for a postponed parcel, which lasts 256 s.
     private static final int POSTPONED_STEP_MAX = 8;
 
     private DelaySteps() {}

@@ -72,7 +72,7 @@ public final class Move {
         return Collections.unmodifiableSortedMap(delivered);
     }
 
-    /// The parcels that wait on, by their next step.
+    /// The parcels that keep waiting, by their next step.
     public SortedMap<Integer, List<Parcel>> passed() {
         return Collections.unmodifiableSortedMap(passed);
     }

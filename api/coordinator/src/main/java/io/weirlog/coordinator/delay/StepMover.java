@@ -19,7 +19,7 @@ public final class StepMover {
     private static final long PAUSE_MILLIS = 200;
     /// The first parcel is read again after this time, because the clock may jump or its topic may be deleted.
     private static final long WAIT_MILLIS_MAX = 10_000;
-    /// Bounds the search for the last checkpoint in a step that nothing has left for long.
+    /// Bounds the search for the last checkpoint in a step from which no parcel has moved for a long time.
     private static final long CHECKPOINT_INTERVAL_BYTES = 64 << 20;
     /// Counting a large backlog must not delay moves.
     private static final int COUNTED_PAGES_MAX = 16;

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 
 /// Finds the topics that members subscribe to.
 final class SubscribedTopics {
-    /// Topics of the cluster itself: a pattern does not match them, their name does.
+    /// Internal topics can be subscribed to by name, but patterns never match them.
     private static final String INTERNAL_PREFIX = "__";
 
     /// No user is charged for the cache, and it outlives the members.
@@ -19,7 +19,7 @@ final class SubscribedTopics {
     private static final long TOPIC_BYTES = 40;
 
     private Topics topics = Topics.NONE;
-    /// What each subscription finds in `topics`: members of a group mostly have the same.
+    /// Caches the topics that each subscription matches, because members of a group usually share one subscription.
     private final Map<Subscription, NavigableSet<TopicId>> found = new HashMap<>();
 
     private long foundBytes;

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// A pattern over topic names, or other names. It matches in time linear to the name (RE2), whoever wrote it.
 public final class TopicPattern {
-    /// How many times over counted repetitions may copy what they repeat: compiling takes as much memory.
+    /// The maximum product of all counted repetitions. The memory needed to compile a pattern grows with it.
     private static final long REPETITIONS_MAX = 1_000;
 
     private final Pattern pattern;
@@ -15,7 +15,7 @@ public final class TopicPattern {
         this.pattern = pattern;
     }
 
-    /// @throws PatternSyntaxException if `text` is none that passes [#problem]
+    /// @throws PatternSyntaxException if `text` is not valid RE2 syntax; validate it with [#problem] first
     public static TopicPattern compile(String text) {
         return new TopicPattern(Pattern.compile(text));
     }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /// All topics of the cluster as the metadata have them at one index.
 public final class Topics {
-    /// Before anything is known.
+    /// The initial value, before any metadata have arrived.
     public static final Topics NONE = new Topics(0, Map.of());
 
     private final long metadataIndex;
@@ -81,7 +81,7 @@ public final class Topics {
         return Optional.ofNullable(names.get(id));
     }
 
-    /// The partition for people: by the topic's name, or its id if the topic is gone.
+    /// Formats the partition for messages, with the topic's name, or its id if the topic is unknown.
     String text(TopicPartition partition) {
         return name(partition.topicId()).orElseGet(() -> partition.topicId().toString()) + "-" + partition.partition();
     }

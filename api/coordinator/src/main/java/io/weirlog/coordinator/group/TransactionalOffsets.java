@@ -7,11 +7,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Offsets that transactions commit: pending until the transaction ends, whichever coordinator there is by then.
+/// Manages transactional offset commits. They stay pending until the transaction ends, even across coordinator changes.
 ///
-/// Each transaction of a producer has a number, which rises. What has ended is remembered for a while: a commit that
-/// was on its way for long must not stay pending for ever, and a late copy of an end must not touch the transaction
-/// after it (P5).
+/// A producer's transactions have increasing numbers, and the last ended one is remembered for a while. So a delayed
+/// commit cannot stay pending forever, and a late duplicate of an end cannot affect the next transaction (P5).
 final class TransactionalOffsets {
     private final GroupStore store;
     private final SubscribedTopics topics;
@@ -23,7 +22,7 @@ final class TransactionalOffsets {
         this.topics = topics;
     }
 
-    /// Refuses what belongs to a transaction that has ended here.
+    /// Returns a refusal if the transaction has already ended at this coordinator.
     Optional<GroupReply.Refused> ended(GroupRequest.Transaction transaction) {
         return store.ended(transaction.producerId())
                 .filter(last -> transaction.number() <= last.transaction())
@@ -32,7 +31,7 @@ final class TransactionalOffsets {
                         "the transaction has ended: these offsets are not committed with it"));
     }
 
-    /// Refuses what depends on offsets that a transaction may change when it ends.
+    /// Returns a refusal if an open transaction has a pending offset for any of the partitions.
     Optional<GroupReply.Refused> unstable(GroupId id, Predicate<TopicPartition> concerned) {
         return store.group(id)
                 .flatMap(group -> group.pending().values().stream()
@@ -73,10 +72,10 @@ final class TransactionalOffsets {
         changes.put(new GroupRecord.OffsetPending(id, transaction.producerId(), partition, pending));
     }
 
-    /// Drops what is pending for a partition that has just got a later offset: of two commits the later one counts,
-    /// whenever the transaction of the other ends. Otherwise a member that was paused would take its group back.
+    /// Drops the pending offsets that a later commit has superseded. The later commit wins, whenever the earlier one's
+    /// transaction ends. Otherwise a paused member could rewind its group.
     ///
-    /// @param order of the later one
+    /// @param order the order of the later commit
     void outdate(GroupId id, TopicPartition partition, long order, Changes changes) {
         var pending = store.existing(id).pending();
         if (pending.isEmpty()) {
@@ -90,9 +89,9 @@ final class TransactionalOffsets {
         }
     }
 
-    /// Commits what the producer's transaction has pending in all groups here, or drops it.
+    /// Commits or drops the transaction's pending offsets in all groups of this coordinator.
     ///
-    /// What is lost with the coordinator is still pending, and the end comes again.
+    /// If a coordinator failure loses some of these records, their offsets stay pending and the request is repeated.
     GroupReply end(GroupRequest.EndTransaction end, Changes changes) {
         var last = store.ended(end.producerId());
         if (last.isPresent() && end.transaction() <= last.get().transaction()) {
@@ -106,7 +105,7 @@ final class TransactionalOffsets {
                 if (offset.transaction() > end.transaction()) {
                     continue; // The end comes so late that it was forgotten.
                 }
-                // What an earlier transaction has left came after its end.
+                // Offsets of an earlier transaction arrived after its end, so they are dropped.
                 if (end.commits() && offset.transaction() == end.transaction()) {
                     var committed = offset.offset().at(changes.now().wallMillis());
                     changes.put(new GroupRecord.OffsetCommitted(id, each.getKey(), committed));
@@ -124,7 +123,8 @@ final class TransactionalOffsets {
         return new GroupReply.TransactionEnded(end.transaction());
     }
 
-    /// A large surplus, as after an upgrade, goes in several steps.
+    /// Forgets the oldest ended transactions beyond the limit. A large surplus, as after an upgrade, takes several
+    /// steps.
     private void forgetSurplus(Changes changes) {
         long keptMax = Math.max(memory.endedTransactionsMax(), store.endedCount() - GroupConfig.RECORDS_PER_TICK);
         while (store.endedCount() > keptMax) {
@@ -132,7 +132,7 @@ final class TransactionalOffsets {
         }
     }
 
-    /// Forgets what ended so long ago that nothing of it is on its way any more.
+    /// Forgets transactions that ended so long ago that none of their requests can still be in flight.
     void forgetOld(Changes changes) {
         var before = changes.now().wallMillis() - GroupConfig.ENDED_TRANSACTION_MILLIS;
         var oldest = store.firstEnded();

@@ -132,7 +132,7 @@ final class Administration {
         return Descriptions.describe(queue, topics);
     }
 
-    /// Kicks only the letters that exist now. A job that dies again would otherwise use up the count by itself.
+    /// Requeues only the dead letters that exist now. A job that dies again would otherwise use up the count by itself.
     QueueReply kick(WorkQueue queue, QueueRequest.Kick kick, Changes changes) {
         var meta = queue.meta();
         var applied = meta.applied(kick.request());

@@ -1,10 +1,10 @@
 package io.weirlog.coordinator.queue;
 
-/// The grounds on which a caller settles records.
+/// Identifies the lease, or the holder of leases, under which a caller settles records.
 public sealed interface Claim {
-    /// One lease. It counts for a record until it has settled it or the record is leased again, even after its time.
+    /// One lease. It stays valid for a record, even after it expires, until the record is settled or leased again.
     ///
-    /// @param incarnation distinguishes the queues that have had one name
+    /// @param incarnation distinguishes a queue from deleted ones of the same name
     /// @param number is never used twice in a queue
     record Lease(long incarnation, long number) implements Claim {}
 

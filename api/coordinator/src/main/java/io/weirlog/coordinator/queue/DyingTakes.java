@@ -11,7 +11,7 @@ import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/// Leases dying records to the coordinator's movers, from one queue after the other.
+/// Leases dying records to the coordinator's movers, which copy them to the dead topic. Queues take turns.
 final class DyingTakes {
     private static final UUID NO_REQUEST = new UUID(0, 0);
 

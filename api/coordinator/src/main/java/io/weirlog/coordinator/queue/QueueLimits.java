@@ -14,7 +14,7 @@ public final class QueueLimits {
     public static final int OPEN_MAX = 1_000_000;
     /// A take that asks for more gets this many.
     public static final int JOBS_MAX = 10_000;
-    /// For each queue.
+    /// The limit applies to each queue separately.
     public static final int WAITING_TAKES_MAX = 10_000;
     /// A longer wait ends after this time.
     public static final long WAIT_MILLIS_MAX = 300_000;

@@ -46,7 +46,7 @@ public final class QueueMachine {
         replay = new Replay(receipts);
     }
 
-    /// Takes a record of the log: all of them in order, before any event.
+    /// Applies one record of the log. Replay all records in order before the first event.
     public void replay(QueueRecord record) {
         replay.apply(record);
     }
@@ -88,7 +88,7 @@ public final class QueueMachine {
         return changes.result();
     }
 
-    /// The fewest records that make the state (Q10).
+    /// Returns the minimal records that rebuild the state (Q10).
     List<QueueRecord> records() {
         var records = new ArrayList<>(receipts.records().toList());
         queues.forEach((name, queue) -> {

@@ -3,7 +3,7 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.LastTransaction;
 
-/// A change as it lies in the log. Each carries the whole new value of its key, so a compacted log replays to the same
+/// A change as stored in the log. Each carries the whole new value of its key, so a compacted log replays to the same
 /// state (Q10).
 public sealed interface QueueRecord {
     record QueueChanged(String queue, QueueMeta meta) implements QueueRecord {}

@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 ///
 /// It visits the sources by priority. In each it takes the ready records first, and then opens offered ones.
 final class Selection {
-    /// A record that has failed this often, or in half of its attempts, goes out alone. If it kills its worker, it then
-    /// takes no others with it.
+    /// A record that has failed this often, or in half of its attempts, is delivered alone. If it crashes its worker,
+    /// no other record then loses an attempt.
     private static final int SHARED_ATTEMPTS_MAX = 3;
 
     private final WorkQueue queue;

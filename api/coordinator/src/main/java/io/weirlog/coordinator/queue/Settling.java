@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Ends the leases of one queue, by a verdict or by their time. [Slot] has the table of transitions.
+/// Ends the leases of one queue, by a verdict or by expiry. [Slot] has the table of transitions.
 final class Settling {
     private static final Death EXHAUSTED = new Death(Death.Cause.ATTEMPTS_EXHAUSTED, "");
     private static final Death EXPIRED = new Death(Death.Cause.LEASE_EXPIRED, "");

@@ -21,7 +21,7 @@ import java.util.UUID;
 /// Dying records pass through the same states, with a mover in place of a worker.
 ///
 /// @param number its key in the log. Numbers are reused, so the log has no more keys than the queue ever had slots.
-/// @param lease the lease whose receipts count; an expired one stays until the next replaces it
+/// @param lease the lease whose receipts are valid; an expired one stays until the next replaces it
 /// @param lastLease the number of the latest lease, also after it was settled; 0 before the first
 /// @param death present if the records are dying
 public record Slot(

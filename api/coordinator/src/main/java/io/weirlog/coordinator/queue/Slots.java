@@ -19,7 +19,7 @@ final class Slots {
             new SlotIndex<>(open -> open.lease().holder());
     private final SlotIndex<Long> byProducer = new SlotIndex<>(
             open -> ((Slot.Pending) open.slot().state()).transaction().producerId());
-    /// No lower number is free.
+    /// All slot numbers below this one are in use.
     private int freeFrom;
 
     private long records;

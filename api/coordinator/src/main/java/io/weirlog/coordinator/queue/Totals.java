@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.queue;
 
-/// Counts what became of records since the queue was created.
+/// Counts the outcomes of records since the queue was created.
 ///
 /// @param dead buried or out of attempts, with or without a dead letter
 /// @param gone lost before they were finished: to retention, truncation, compaction or the deletion of their topic

@@ -2,7 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import java.util.OptionalLong;
 
-/// What becomes of leased records.
+/// The outcome that a caller reports for leased records.
 public sealed interface Verdict {
     Verdict DONE = new Done();
     Verdict GIVE_BACK = new GiveBack();

@@ -157,8 +157,8 @@ final class WorkQueue {
                 (long) span.count() * span.bytesEach());
     }
 
-    /// Does all that has become possible or due. Every step that concerns the queue ends with this, so no change can
-    /// fail to wake a take (Q11).
+    /// Expires leases, sends due demands and serves waiting takes. Every step that concerns the queue ends with this,
+    /// so no change can fail to wake a take (Q11).
     void advance(Changes changes) {
         settling.expire(changes);
         feed.demand(changes);

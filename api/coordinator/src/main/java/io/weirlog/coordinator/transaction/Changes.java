@@ -9,7 +9,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// What one step does: each record is applied as it is put out, by the same code as in a replay.
+/// Collects the records and replies of one step. Each record is applied immediately, by the same code as in a replay.
 final class Changes {
     private final TransactionStore store;
     private final Moment now;
@@ -39,8 +39,7 @@ final class Changes {
         touched.add(id);
     }
 
-    /// What comes next is whole without what came before, and the other way round: they may go into different
-    /// batches.
+    /// Ends an atomic group of records. Earlier and later records are independent and may go into different batches.
     void endPart() {
         if (!part.isEmpty()) {
             parts.add(part);
@@ -52,7 +51,7 @@ final class Changes {
         replies.add(new Decision.Reply<>(number, reply));
     }
 
-    /// Answers with transactions that are decided: nobody takes them back, whoever leads by now.
+    /// Replies with decided transactions. No later leader can reverse them, so the reply needs no proof of leadership.
     void answer(RequestNumber number, TransactionReply.Endings endings) {
         replies.add(new Decision.Reply<>(number, endings, Decision.Basis.DECIDED));
     }
@@ -62,7 +61,7 @@ final class Changes {
         return records >= TransactionConfig.RECORDS_PER_TICK;
     }
 
-    /// An id whose state has changed since it was last asked for here.
+    /// Removes and returns the next id whose state has changed in this step.
     Optional<TransactionalId> nextTouched() {
         return Optional.ofNullable(touched.pollFirst());
     }

@@ -2,7 +2,7 @@ package io.weirlog.coordinator.transaction;
 
 import java.util.List;
 
-/// The answer to a request that was written as a whole, kept for when it comes again.
+/// The result of a committed Write, kept to answer its retries.
 ///
 /// @param committedMillis since 1970; 0 if an older version wrote the record
 /// @param user is charged for the memory

@@ -8,6 +8,6 @@ public enum EndCause {
     TIMEOUT,
     /// Another instance of the producer has taken over, or has sent the same request again.
     TAKEOVER,
-    /// Somebody who looks after the cluster.
+    /// An operator aborted it.
     OPERATOR
 }

@@ -3,14 +3,14 @@ package io.weirlog.coordinator.transaction;
 import io.weirlog.common.Invariant;
 import io.weirlog.record.TransactionMarker.Outcome;
 
-/// How a transaction was ended. Kept until the next one ends, so that a request that comes again gets the first answer.
+/// How a transaction was ended. Kept until the next one ends, so that a retry gets the same answer.
 ///
-/// @param number counts the transactions of the producer's id from 1; the markers have it, so that one that comes late
-///     can be told from those of the transactions after it (P5)
-/// @param producer that its batches are of
-/// @param markerEpoch in which its markers are written: the next one of the producer, or the same for a client that
-///     keeps its epoch over many transactions (Kafka's before KIP-890)
-/// @param next who writes the transaction after it
+/// @param number numbers the transactions of the producer id from 1. Markers carry it, which distinguishes a late
+///     marker from those of later transactions (P5)
+/// @param producer the id and epoch in the transaction's batches
+/// @param markerEpoch the epoch of its markers: the producer's next epoch, or the same one for a client that keeps its
+///     epoch across transactions (Kafka clients before KIP-890)
+/// @param next the id and epoch for the next transaction
 public record EndedTransaction(
         int number, Producer producer, short markerEpoch, Outcome outcome, EndCause cause, Producer next) {
     public EndedTransaction {

@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Hands each transaction that ends to whoever writes its markers: once in the life of a coordinator, and once again by
-/// the next one if they are not all written then.
+/// Hands each ending transaction to the marker writer once. The next coordinator hands it out again if its markers are
+/// not all written.
 final class Endings {
     /// Writes that may wait for the marker of one partition before new ones to it are refused.
     static final int OVERDUE_WRITES_MAX = 8;
-    /// With so many in all partitions together, one is enough.
+    /// Once this many Writes are overdue in total, a single overdue Write blocks new ones to its partition.
     static final int OVERDUE_WRITES_TOGETHER_MAX = 64;
 
     private final TransactionStore store;
@@ -49,7 +49,7 @@ final class Endings {
         }
     }
 
-    /// Who asked before is answered with nothing.
+    /// Registers the request that waits for endings. A previous one gets an empty reply.
     void take(RequestNumber number, Changes changes) {
         taker.ifPresent(former -> changes.answer(former, new TransactionReply.Endings(List.of())));
         taker = Optional.of(number);
@@ -73,7 +73,7 @@ final class Endings {
         taker = Optional.empty();
     }
 
-    /// All of the transaction's partitions have its marker, or are gone.
+    /// Completes the transaction once all its partitions have the marker or are deleted.
     TransactionReply written(TransactionRequest.MarkersWritten written, Changes changes) {
         if (written.end().equals(known.get(written.id()))) {
             var state = store.existing(written.id());
@@ -111,7 +111,7 @@ final class Endings {
                                 .formatted(transitions.name(one))));
     }
 
-    /// Of a request that needs the end of its id's transaction: empty if it waits, or else the refusal.
+    /// Handles a request that needs the id's transaction to finish. Returns empty if it may wait, otherwise a refusal.
     Optional<TransactionReply> await(TransactionRequest.Patient request) {
         if (request.waitMillis() > 0) {
             return Optional.empty();

@@ -21,8 +21,8 @@ final class Eviction {
         this.what = what;
     }
 
-    /// Returns the refusal if the user cannot get that much more. A step that has forgotten as many entries as a step
-    /// may has freed more than the user takes, so the user is admitted.
+    /// Evicts entries until the user may take `bytes` more, or returns a refusal. A step that reaches its record limit
+    /// has freed more than the user needs, so the user is admitted.
     Optional<TransactionReply.Refused> makeRoom(String user, long bytes, Changes changes) {
         while (!shares.admits(user, bytes) && !changes.isLarge()) {
             if (!forgetOne(user, changes)) {

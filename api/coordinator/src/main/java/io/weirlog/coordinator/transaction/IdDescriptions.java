@@ -10,7 +10,7 @@ final class IdDescriptions {
         this.store = store;
     }
 
-    /// @param abortMillis after which its transaction is aborted, if one is open
+    /// @param abortMillis the time left until the open transaction, if any, times out
     TransactionReply describe(TransactionalId id, OptionalLong abortMillis) {
         return store.find(id)
                 .<TransactionReply>map(state -> new TransactionReply.Described(summary(id, state), state, abortMillis))

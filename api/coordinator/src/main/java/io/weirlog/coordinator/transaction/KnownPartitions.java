@@ -2,7 +2,7 @@ package io.weirlog.coordinator.transaction;
 
 import io.weirlog.common.TopicPartition;
 
-/// The partitions that there are, at one index of the metadata. Immutable.
+/// The existing partitions at one metadata index. Immutable.
 public interface KnownPartitions {
     KnownPartitions NONE = new KnownPartitions() {
         @Override

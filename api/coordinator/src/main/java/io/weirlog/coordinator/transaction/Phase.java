@@ -7,7 +7,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// What a transactional id is at. `Idle` after `Ending` is what Kafka calls a complete commit or abort.
+/// The phase of a transactional id. `Idle` after `Ending` is what Kafka calls a complete commit or abort.
 ///
 /// | From | Event | To |
 /// |---|---|---|
@@ -26,7 +26,7 @@ public sealed interface Phase {
         }
     }
 
-    /// It is decided, and will be carried out whatever happens. [TransactionState#last] says how.
+    /// The outcome is final and its markers are being written. [TransactionState#last] holds the outcome.
     ///
     /// @param partitions that get a marker
     record Ending(long beganMillis, NavigableSet<TopicPartition> partitions) implements Phase {

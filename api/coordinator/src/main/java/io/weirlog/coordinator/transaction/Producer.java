@@ -2,7 +2,7 @@ package io.weirlog.coordinator.transaction;
 
 import io.weirlog.common.Invariant;
 
-/// A producer id in one of its epochs. Whoever has an older epoch of the same id is fenced.
+/// A producer id with an epoch. Older epochs of the same id are fenced.
 public record Producer(long id, short epoch) {
     /// The last epoch that a producer gets. The one after it is left for the marker that ends its transaction.
     public static final short EPOCH_MAX = Short.MAX_VALUE - 1;

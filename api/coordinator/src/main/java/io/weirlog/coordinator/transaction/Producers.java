@@ -5,7 +5,7 @@ import io.weirlog.coordinator.transaction.TransactionReply.Ended;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.Optional;
 
-/// What producers ask for: to begin a life, to write, to commit and to abort. An empty answer means that the request
+/// Handles producers' requests to initialize, add partitions, commit and abort. An empty answer means that the request
 /// has to wait for the end of the id's transaction.
 final class Producers {
     private final Eviction eviction;
@@ -59,7 +59,8 @@ final class Producers {
                 .orElseGet(TransactionRefusals::noProducerId));
     }
 
-    /// Whoever ended the last transaction may not have heard of the epoch that followed.
+    /// Also accepts the producer of the last transaction, which may have missed the epoch bump, unless it was taken
+    /// over.
     private static boolean isOwner(Producer owner, TransactionState state) {
         return owner.equals(state.producer())
                 || state.last()
@@ -152,7 +153,8 @@ final class Producers {
         if (!state.producer().equals(end.producer())) {
             return Optional.of(TransactionRefusals.fenced(id, state, end.producer()));
         }
-        // Whoever keeps its epoch names each partition before it writes there: nothing is on its way.
+        // A client that keeps its epoch adds each partition before writing to it. So without an open transaction it has
+        // no batch in flight.
         return isOpen || end.epochRises()
                 ? endNow(end, state, changes)
                 : Optional.of(new Ended(state.producer(), true));
@@ -161,7 +163,8 @@ final class Producers {
     private Optional<TransactionReply> endNow(TransactionRequest.End end, TransactionState state, Changes changes) {
         var id = end.id();
         if (state.phase() instanceof Phase.Ending) {
-            // What the producer has written since may wait here, too: it comes first, and ends with this.
+            // Confirmations for the producer's newer batches may be waiting too. They run first, and this request then
+            // ends their transaction.
             return endings.await(end);
         }
         if (!transitions.end(id, state, end.outcome(), EndCause.PRODUCER, end.epochRises(), changes)) {
@@ -173,7 +176,7 @@ final class Producers {
                 : Optional.of(new Ended(ended.producer(), ended.isLastVisible()));
     }
 
-    /// The request comes again, or late.
+    /// Answers a retried or late request for a transaction that is already decided.
     private static Optional<TransactionReply> repeated(
             TransactionRequest.End end, TransactionState state, EndedTransaction last) {
         if (last.cause() == EndCause.TAKEOVER) {
@@ -198,7 +201,7 @@ final class Producers {
                 : TransactionRefusals.fenced(end.id(), state, end.producer());
     }
 
-    /// For somebody who looks after the cluster, and for transactions that have been open for too long.
+    /// Aborts the open transaction for an operator, or after its timeout.
     TransactionReply abort(TransactionalId id, EndCause cause, Changes changes) {
         var found = store.find(id);
         if (found.isEmpty()) {
@@ -256,12 +259,12 @@ final class Producers {
         };
     }
 
-    /// Whether the id has yet to get beyond that epoch.
+    /// Returns whether the state has the same producer id, with the same or an older epoch.
     private static boolean canWriteAs(TransactionState state, Producer producer) {
         return state.producer().equals(producer) || state.producer().isOlderThan(producer);
     }
 
-    /// As a new instance would. The last outcome stays, for a producer that repeats its commit.
+    /// Fences the producer as a new instance would. The last outcome stays, for a producer that repeats its commit.
     private TransactionReply fence(TransactionalId id, TransactionState state, Producer producer, Changes changes) {
         var next = spare.after(producer);
         if (next.isEmpty()) {

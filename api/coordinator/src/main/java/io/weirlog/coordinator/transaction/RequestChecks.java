@@ -6,7 +6,7 @@ import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.NavigableSet;
 import java.util.Optional;
 
-/// Looks at what clients send before anything is made of it.
+/// Validates client requests before they are processed.
 final class RequestChecks {
     private final TransactionConfig config;
 
@@ -21,7 +21,7 @@ final class RequestChecks {
                 id(id).or(() -> reserved(id)).or(() -> timeout(timeoutMillis));
             case TransactionRequest.Confirm confirm -> id(confirm.id()).or(() -> partitions(confirm.partitions()));
             case TransactionRequest.End end ->
-                // Its commit needs the answer that is kept.
+                // A Write must commit through `CommitWrite`, which also stores its result.
                 id(end.id()).or(() -> end.outcome() == Outcome.COMMIT ? reserved(end.id()) : Optional.empty());
             case TransactionRequest.BeginWrite begin ->
                 timeout(begin.timeoutMillis()).or(() -> partitions(begin.partitions()));

@@ -4,7 +4,7 @@ import io.weirlog.common.Invariant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A producer id that nobody else in the cluster has, for the next producer that needs one.
+/// Holds an unused, cluster-wide unique producer id for the next producer that needs one.
 final class SpareProducerId {
     private OptionalLong id = OptionalLong.empty();
 
@@ -24,7 +24,7 @@ final class SpareProducerId {
         return taken.isPresent() ? Optional.of(Producer.first(taken.getAsLong())) : Optional.empty();
     }
 
-    /// Who comes after a producer: the same id in its next epoch, or another id if it has none left.
+    /// Returns the same id with the next epoch, or the spare id if the epochs are exhausted.
     Optional<Producer> after(Producer former) {
         return former.isExhausted() ? take() : Optional.of(former.next());
     }

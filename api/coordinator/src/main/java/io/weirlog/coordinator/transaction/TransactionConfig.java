@@ -10,17 +10,17 @@ package io.weirlog.coordinator.transaction;
 /// @param writersMax the producers that carry out Writes in one such partition
 /// @param timeoutMillisMax the longest transaction timeout that a producer may ask for
 /// @param idleMillisMin an id may be forgotten to make room once it has been idle for this time, or for its timeout
-/// @param idleMillisMax how long an id is kept that nobody uses
+/// @param idleMillisMax how long an unused id is kept
 public record TransactionConfig(
         long memoryBytes, int writersMax, int timeoutMillisMax, long idleMillisMin, long idleMillisMax) {
     private static final int MEMORY_PARTS = 16;
     private static final int WRITERS_MIN = 128;
     private static final int WRITERS_MAX = 1_000;
 
-    /// What a producer gets that asks for nothing else.
+    /// The transaction timeout of a producer that specifies none.
     public static final int TIMEOUT_MILLIS_DEFAULT = 60_000;
 
-    /// Kafka's clients make them of other names, each of up to 249 characters.
+    /// Kafka clients compose transactional ids from other names, each of up to 249 characters.
     public static final int ID_CHARS_MAX = 1_000;
 
     public static final int PARTITIONS_MAX = 10_000;

@@ -10,9 +10,9 @@ public enum TransactionError {
     NOT_OPEN,
     /// The transaction was aborted, and not by its producer.
     ABORTED,
-    /// It was committed when it should be aborted, or the other way round.
+    /// The request aborts a committed transaction, or commits an aborted one.
     ENDED_OTHERWISE,
-    /// The transaction before has yet to end everywhere.
+    /// The markers of the previous transaction are not all written yet.
     ENDING,
     /// Another request was written under the same id.
     OTHER_REQUEST,
@@ -29,7 +29,7 @@ public enum TransactionError {
     IN_PROGRESS,
     /// There is no producer id to be had at the moment.
     NO_PRODUCER_ID,
-    /// The machine has not been told everything yet.
+    /// The coordinator has not yet loaded its log or received the metadata.
     COORDINATOR_LOADING,
     /// The coordinator has too much to do at the moment.
     BUSY

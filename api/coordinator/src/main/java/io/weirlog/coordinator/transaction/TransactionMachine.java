@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /// All transactional ids of one partition of `__transactions`: a pure state machine (KIP-98, with the epochs of
-/// KIP-890). [Phase] has its transition table. Whoever leads the partition replays its log into a new machine, tells it
-/// that it is `Loaded` and which partitions there are, and lets it decide from then on.
+/// KIP-890). [Phase] has its transition table. The partition's leader replays the log into a new machine, sends it
+/// `Loaded` and the existing partitions, and then passes it all events.
 ///
-/// The state changes by records alone, the same way in a step as in a replay. Besides, the machine remembers since when
-/// transactions are open and who waits for an answer, which dies with it: the next one gives each open transaction its
-/// whole timeout again, since only a clock that never steps can tell how long one is open.
+/// Only records change the persistent state, in the same way in a step as in a replay. Timeouts and pending requests
+/// are kept in memory only. Timeouts need a monotonic clock, so the next coordinator gives each open transaction its
+/// whole timeout again.
 ///
 /// A machine that throws an [io.weirlog.common.InvariantViolation] contradicts itself, and must not be used further.
 public final class TransactionMachine {
-    /// How long a transaction is left open for want of a producer id.
+    /// The delay before a timeout abort is retried when no spare producer id was available.
     private static final long RETRY_MILLIS = 100;
 
     private final SpareProducerId spare = new SpareProducerId();
@@ -56,13 +56,13 @@ public final class TransactionMachine {
         expiry = new IdExpiry(config, store);
     }
 
-    /// Takes in a record of the log: all of them in order, before anything else.
+    /// Applies one record of the log. Replay all records in order before the first event.
     public void replay(TransactionRecord record) {
         store.apply(record);
     }
 
-    /// The metadata that the coordinator needs at least: older ones are passed over, and until newer ones come every
-    /// request is refused. Empty once the machine has them.
+    /// Returns the minimum metadata index that the coordinator needs; empty once it has such metadata. Until then,
+    /// older metadata are ignored and every request is refused.
     public OptionalLong metadataIndexNeeded() {
         return partitionsKnown ? OptionalLong.empty() : OptionalLong.of(store.metadataIndex());
     }
@@ -72,7 +72,7 @@ public final class TransactionMachine {
         return spare.isMissing();
     }
 
-    /// Gives it one that nobody else in the cluster has, when it needs one.
+    /// Supplies a cluster-wide unique producer id. Call it only when `needsProducerId` returns true.
     public void giveProducerId(long id) {
         spare.give(id);
     }
@@ -106,7 +106,7 @@ public final class TransactionMachine {
         return OptionalLong.of(Math.min(next, waiting.nextMillis().orElse(next)));
     }
 
-    /// The fewest records that make the state: equal for equal states.
+    /// Returns the minimal records that rebuild the state. Equal states give equal records.
     public List<TransactionRecord> records() {
         return store.records();
     }
@@ -136,7 +136,7 @@ public final class TransactionMachine {
         trimming = trimming && (writeEviction.trim(changes) || idEviction.trim(changes));
     }
 
-    /// Whatever has changed has consequences, which may change more.
+    /// Updates the timeouts, endings and waiting requests of all changed ids, which may cause further changes.
     private void settle(Changes changes) {
         for (var id = changes.nextTouched(); id.isPresent(); id = changes.nextTouched()) {
             follow(id.get(), changes);

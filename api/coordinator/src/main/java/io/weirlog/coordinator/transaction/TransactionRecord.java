@@ -2,8 +2,8 @@ package io.weirlog.coordinator.transaction;
 
 import java.util.UUID;
 
-/// A change as it lies in the log. Each carries the whole new value of its key, and the latest per key makes the state,
-/// so that a compacted log replays to the same.
+/// A change as stored in the log. Each record carries the whole new value of its key, so a compacted log replays to the
+/// same state.
 public sealed interface TransactionRecord {
     record StateChanged(TransactionalId id, TransactionState state) implements TransactionRecord {}
 

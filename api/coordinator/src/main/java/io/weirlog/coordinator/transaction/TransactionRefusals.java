@@ -19,7 +19,7 @@ final class TransactionRefusals {
                 "unknown transactional id '%s': it has expired or was never initialised; initialise it".formatted(id));
     }
 
-    /// Of somebody who is not, or no longer, the id's producer.
+    /// Builds the refusal for a sender that is not the id's current producer.
     static Refused stranger(TransactionalId id, TransactionState state, Producer other) {
         return state.last()
                 .filter(end -> end.producer().equals(other) && isByOthers(end.cause()))

@@ -7,48 +7,48 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// What a request is answered with.
+/// The reply to a transaction request.
 public sealed interface TransactionReply {
-    /// @param currentEpoch the producer's, if that is why
+    /// @param currentEpoch the producer's current epoch, present for `FENCED` and `ABORTED`
     record Refused(TransactionError reason, String message, Optional<Short> currentEpoch) implements TransactionReply {}
 
-    /// To Init.
+    /// Answers Init.
     record Initialized(Producer producer) implements TransactionReply {}
 
-    /// To Confirm: the transaction is open in all of the partitions.
+    /// Answers Confirm: the transaction is open in all of the partitions.
     ///
     /// @param number see [EndedTransaction]
     record Open(int number) implements TransactionReply {}
 
-    /// To End and CommitWrite: it is decided, and nothing changes that.
+    /// Answers End and CommitWrite: the outcome is final.
     ///
-    /// @param next who writes the next transaction
-    /// @param isVisible whether all partitions have been told: readers of committed records see it
+    /// @param next the id and epoch for the next transaction
+    /// @param isVisible whether all markers are written, so that readers of committed records see the outcome
     record Ended(Producer next, boolean isVisible) implements TransactionReply {}
 
-    /// To BeginWrite.
+    /// Answers BeginWrite.
     record WriteBegun(TransactionalId writer, Producer producer) implements TransactionReply {}
 
-    /// To BeginWrite and FindWrite: the request was committed before.
+    /// Answers BeginWrite and FindWrite: the request was committed before.
     record WriteDone(List<WrittenRecords> records) implements TransactionReply {}
 
-    /// To TakeEndings: may be empty.
+    /// Answers TakeEndings. The list may be empty.
     record Endings(List<Ending> endings) implements TransactionReply {}
 
     record Ending(TransactionalId id, EndedTransaction end, NavigableSet<TopicPartition> partitions) {}
 
-    /// To MarkersWritten, MarkersOverdue, Abort, Delete and Release. To FindWrite: the request is not committed.
+    /// Answers MarkersWritten, MarkersOverdue, Abort, Delete and Release, and FindWrite for an uncommitted request.
     record Done() implements TransactionReply {}
 
-    /// To Release: the id's transaction forbids it.
+    /// Answers Release: the id's transaction prevents the abort.
     ///
-    /// @param isDecided otherwise it is open
+    /// @param isDecided true if the transaction is ending, false if it is open
     record Held(TransactionalId id, boolean isDecided) implements TransactionReply {}
 
-    /// @param abortMillis after which its transaction is aborted, if one is open
+    /// @param abortMillis the time left until the open transaction, if any, times out
     record Described(Summary summary, TransactionState state, OptionalLong abortMillis) implements TransactionReply {}
 
-    /// To ListIds, in the order of the ids.
+    /// Answers ListIds, sorted by id.
     record Listed(List<Summary> ids) implements TransactionReply {}
 
     /// @param beganMillis of the transaction that is open or ending, since 1970

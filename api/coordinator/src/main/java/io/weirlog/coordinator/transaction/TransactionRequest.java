@@ -9,24 +9,24 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/// What can be asked of the machine. Plain data from a client: it may be nonsense, and is refused then.
+/// A request to the transaction state machine. It holds unvalidated client data, and is refused if they are invalid.
 public sealed interface TransactionRequest {
     /// A request that may wait for the end of the transaction that is ending under its id.
     sealed interface Patient extends TransactionRequest {
         TransactionalId id();
 
-        /// 0: it is answered as things are.
+        /// The maximum wait; 0 asks for an immediate answer.
         long waitMillis();
 
-        /// The same, with its wait over.
+        /// Returns a copy that does not wait.
         Patient atOnce();
     }
 
-    /// Begins a life of a producer. An older one is fenced, and its transaction aborted. The answer comes only when all
-    /// markers of the id are written, so the new producer can read everything that the older one committed.
+    /// Initializes a producer instance. An older one is fenced, and its transaction aborted. The answer comes only when
+    /// all markers of the id are written, so the new producer can read everything that the older one committed.
     ///
-    /// @param owner given, only if the id is still this producer's
-    /// @param request the same for each time that it is sent
+    /// @param owner if present, an existing id must still belong to this producer
+    /// @param request the request id, which stays the same across retries
     /// @param user is charged for a new id
     record Init(
             TransactionalId id,
@@ -44,7 +44,7 @@ public sealed interface TransactionRequest {
 
     /// Asks whether a transaction of the producer is open in partitions.
     ///
-    /// @param joins whether to open it there, if the producer may
+    /// @param joins whether to add the partitions to the transaction, opening one if necessary
     /// @param waitMillis how long to wait for the end of the transaction before it
     record Confirm(
             TransactionalId id,
@@ -75,7 +75,7 @@ public sealed interface TransactionRequest {
         }
     }
 
-    /// Opens a transaction for a request that is written as a whole, or finds that it was committed before.
+    /// Opens a transaction for a Write, or finds that the Write is already committed.
     ///
     /// @param id the name of the producer that is made if none is idle: it lies in the same partition of
     ///     `__transactions` as the request
@@ -100,10 +100,10 @@ public sealed interface TransactionRequest {
         }
     }
 
-    /// Looks for the answer to such a request, and begins nothing.
+    /// Looks up the result of a Write without opening a transaction.
     record FindWrite(WriteKey write, String user, boolean idsPerUser) implements TransactionRequest {}
 
-    /// Commits such a transaction, and keeps the answer.
+    /// Commits the transaction of a Write and stores its result.
     ///
     /// @param records empty for a broker's own request. It is never repeated, so its answer is not kept.
     record CommitWrite(
@@ -124,7 +124,7 @@ public sealed interface TransactionRequest {
         }
     }
 
-    /// Waits for transactions that are ending, to write their markers. One asks at a time.
+    /// Waits for transactions that are ending, to write their markers. A new request replaces the waiting one.
     record TakeEndings() implements TransactionRequest {}
 
     /// All partitions have the marker, or are gone.

@@ -4,15 +4,16 @@ import io.weirlog.common.Invariant;
 import java.util.Optional;
 import java.util.UUID;
 
-/// One transactional id as its record has it.
+/// The persistent state of one transactional id.
 ///
-/// @param producer who may write now, or once what is ending has ended
-/// @param transactions how many were begun under the producer's id: the number of the open one, if one is
+/// @param producer the id and epoch that may write now, or once the ending transaction is complete
+/// @param transactions the number of transactions begun under the producer id, which is also the number of the open one
 /// @param timeoutMillis how long a transaction may be open
 /// @param last the transaction that was ended last
-/// @param request that made the id, or took it over last; the same one again changes nothing
+/// @param request the id of the last Init request, so that its retry changes nothing
 /// @param usedMillis of the last change, since 1970
-/// @param metadataIndex of the metadata that the partitions were found in: only newer ones can tell that one is gone
+/// @param metadataIndex the index of the metadata that contained the partitions; only newer metadata can prove a
+///     deletion
 /// @param user is charged for the memory: the one who made the id, or who sent the Write that it carries out
 public record TransactionState(
         Producer producer,
@@ -31,7 +32,7 @@ public record TransactionState(
         user = user.intern(); // All entries of a user share one string.
     }
 
-    /// Whether all partitions know how the last transaction has ended.
+    /// Returns whether all markers of the last transaction are written.
     boolean isLastVisible() {
         return !(phase instanceof Phase.Ending);
     }

@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/// All that lies in one partition of `__transactions`, as its records make it. There is no other way to change it.
+/// The state of one partition of `__transactions`. Only records change it.
 final class TransactionStore {
     private final NavigableMap<TransactionalId, TransactionState> ids = new TreeMap<>();
     private final IdHoldings idHoldings;
     private final WriteHoldings writes;
     private final MemoryShares partitionShares;
-    /// By the requests that they carry out; for lookups only, since it has no order.
+    /// The writers of open Writes, by request id. Unordered, so use it only for lookups.
     private final Map<UUID, TransactionalId> openWrites = new HashMap<>();
     private final NavigableSet<TransactionalId> idleWriters = new TreeSet<>();
     private int writers;
@@ -39,7 +39,7 @@ final class TransactionStore {
         return Optional.ofNullable(ids.get(id));
     }
 
-    /// One that is known to be there.
+    /// Returns the state of an id that must exist.
     TransactionState existing(TransactionalId id) {
         return find(id).orElseThrow(() -> new InvariantViolation("transactional id %s is gone".formatted(id)));
     }
@@ -60,12 +60,12 @@ final class TransactionStore {
         return writes;
     }
 
-    /// Who carries out that request at the moment.
+    /// Returns the writer whose open transaction belongs to the request.
     Optional<TransactionalId> writerOf(UUID request) {
         return Optional.ofNullable(openWrites.get(request));
     }
 
-    /// Always the first, so that those nobody needs any more get old.
+    /// Always returns the first idle writer, so that surplus writers stay unused and expire.
     Optional<TransactionalId> idleWriter() {
         return idleWriters.isEmpty() ? Optional.empty() : Optional.of(idleWriters.getFirst());
     }
@@ -74,12 +74,12 @@ final class TransactionStore {
         return writers;
     }
 
-    /// Of all transactions that are open or ending.
+    /// Returns the memory accounting for the partitions of open and ending transactions.
     MemoryShares partitionShares() {
         return partitionShares;
     }
 
-    /// The newest metadata that any record was made with: older ones know less than the records do.
+    /// Returns the highest metadata index in any record. Older metadata may lack partitions that the records refer to.
     long metadataIndex() {
         return metadataIndex;
     }
@@ -140,7 +140,7 @@ final class TransactionStore {
         }
     }
 
-    /// The fewest records that make this state: equal for equal states.
+    /// Returns the minimal records that rebuild the state. Equal states give equal records.
     List<TransactionRecord> records() {
         List<TransactionRecord> records = new ArrayList<>();
         ids.forEach((id, state) -> records.add(new TransactionRecord.StateChanged(id, state)));

@@ -4,7 +4,7 @@ import java.util.UUID;
 
 /// Names one transactional producer in its cluster, whichever process runs it at the moment.
 public record TransactionalId(String value) implements Comparable<TransactionalId> {
-    /// Of the producers that brokers use for requests that are written as a whole ([Writes]).
+    /// The prefix of the transactional ids that brokers use for Write requests ([Writes]).
     static final String WRITER_PREFIX = "__write-";
 
     /// The producer that is made for this request if no other is idle.

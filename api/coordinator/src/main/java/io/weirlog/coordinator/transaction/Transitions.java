@@ -76,8 +76,8 @@ final class Transitions {
         return Optional.empty();
     }
 
-    /// Decides the end of a transaction. Nobody undoes it. One without partitions is over at once, and so is its
-    /// epoch: a batch that is still on its way must not begin the next transaction (KIP-890).
+    /// Decides the outcome of a transaction irrevocably. One without partitions completes at once, but still ends its
+    /// epoch, so that a batch in flight cannot begin the next transaction (KIP-890).
     ///
     /// @param epochRises false for a client that keeps its epoch over many transactions
     /// @return false if that needs another producer id, and there is none at the moment

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Requests that wait for the end of a transaction: each is asked again then, or when its time is over.
+/// Holds requests that wait for a transaction to complete. Each is processed again then, or when it times out.
 final class WaitingRequests {
     private final Map<TransactionalId, TreeMap<Long, Waiting>> byId = new HashMap<>();
     private final Map<Long, TransactionalId> ids = new HashMap<>();
     private final Timetable<Long> deadlines = new Timetable<>();
 
-    /// @param request one that waits no more
+    /// @param request a copy of the request that will not wait again
     record Waiting(RequestNumber number, TransactionRequest.Patient request) {}
 
     void add(RequestNumber number, TransactionRequest.Patient request, long nowMillis) {
@@ -25,7 +25,7 @@ final class WaitingRequests {
         deadlines.set(number.value(), nowMillis + Math.min(request.waitMillis(), TransactionConfig.WAIT_MILLIS_MAX));
     }
 
-    /// Those that waited for the id, in the order in which they came.
+    /// Removes and returns the requests that wait for the id, in arrival order.
     List<Waiting> ended(TransactionalId id) {
         var all = byId.remove(id);
         if (all == null) {
@@ -38,7 +38,7 @@ final class WaitingRequests {
         return List.copyOf(all.values());
     }
 
-    /// Those that have waited long enough.
+    /// Removes and returns the requests whose wait has timed out.
     List<Waiting> due(long nowMillis) {
         List<Waiting> due = new ArrayList<>();
         for (var number : deadlines.due(nowMillis)) {

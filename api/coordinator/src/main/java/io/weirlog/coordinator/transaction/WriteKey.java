@@ -3,10 +3,10 @@ package io.weirlog.coordinator.transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/// Names a request that is written as a whole.
+/// Identifies a Write request.
 ///
 /// @param request the id that its client has chosen
-/// @param contentHash tells another request under the same id
+/// @param contentHash detects a different request that reuses the id
 public record WriteKey(UUID request, long contentHash) {
     /// The first 32 bits of all ids that [#of] returns. The mark is stored, so it never changes.
     private static final long USER_MARK = 0x9e77_1d5aL;

@@ -5,12 +5,12 @@ import io.weirlog.record.TransactionMarker.Outcome;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Requests that are written as a whole. The broker that a client asks carries one out: it begins the transaction here,
-/// writes, and commits here. A transaction of that kind belongs to a producer that is used again and again, so that the
-/// partitions need not remember one for each request.
+/// Coordinates Writes: requests whose records are written atomically. The client's broker begins the transaction here,
+/// appends the records, and commits here. Writes reuse a pool of producers, so that partitions need not keep producer
+/// state for each request.
 ///
-/// The answer is kept in the record that commits, so a request has an answer if and only if it is committed. One that
-/// comes again while the first is under way takes over from it: only one of the two can commit.
+/// The result is stored atomically with the commit, so a request has a result if and only if it is committed. A retry
+/// aborts an attempt that is still in progress, so only one of them can commit.
 ///
 /// Each user has request ids of their own. A request is stored under the id that its client chose, as older versions
 /// store all. If another user holds that id, it is stored under [WriteKey#of].
@@ -114,7 +114,7 @@ final class Writes {
             return Optional.of(open(begin, write, idle.get(), state.producer(), state.transactions(), changes));
         }
         if (store.find(begin.id()).isPresent()) {
-            // It was made for the same request, and still ends what that has begun.
+            // The writer was created for an earlier attempt of this request, and is still busy.
             return endings.await(begin);
         }
         if (store.writers() >= config.writersMax()) {
@@ -192,7 +192,7 @@ final class Writes {
     private Optional<TransactionReply> committed(TransactionRequest.CommitWrite commit, TransactionState state) {
         var last = state.last().filter(end -> end.producer().equals(commit.producer()));
         if (last.isEmpty() && isKept(commit)) {
-            // The producer has been used again since, so that all markers were written.
+            // The producer has been reused since, so all markers must have been written.
             return Optional.of(new Ended(state.producer(), true));
         }
         if (last.isEmpty() || last.get().outcome() == Outcome.ABORT) {

@@ -31,7 +31,7 @@ public final class LoginSession {
     /// Clients log in as soon as they are connected.
     private static final long LOGIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /// Served to everybody.
+    /// The APIs that need no login.
     public static final Set<ApiKeys> BEFORE_LOGIN =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
@@ -45,29 +45,30 @@ public final class LoginSession {
     private volatile Runnable onLogin = () -> {};
 
     private volatile State state = new State.Idle();
-    /// Replaced by logins, and by checks of them.
+    /// The current SASL login. Each login or revalidation replaces it.
     private final AtomicReference<Optional<Known>> known = new AtomicReference<>(Optional.empty());
 
     /// The means and the mode of authentication at a port.
     ///
-    /// @param access the newest that this broker knows
+    /// @param access supplies this broker's latest access metadata
     public record Dependencies(
             Authenticator logins, AuthMode mode, Supplier<AccessImage> access, ReplicationClock clock) {}
 
     /// The kind of message that the client sends next.
     public sealed interface State {
-        /// Requests, though it may have to log in before most of them.
+        /// The client sends ordinary requests, most of which may need a login first.
         record Idle() implements State {}
 
-        /// Messages of a mechanism.
+        /// The client sends the messages of a SASL mechanism.
         ///
         /// @param bare whether they come without the header of a request, as behind version 0 of the handshake
-        /// @param access from before the proof: a password that changes meanwhile is noticed
+        /// @param access the access metadata at the start of the exchange, so that a concurrent password change is
+        ///     detected
         record Exchanging(SaslExchange exchange, boolean bare, AccessImage access) implements State {}
     }
 
-    /// @param expiresNanos empty: it is known as long as the connection lasts
-    /// @param access in which the proof held
+    /// @param expiresNanos empty if the login lasts as long as the connection
+    /// @param access the access metadata against which the login was last validated
     private record Known(Proof proof, Optional<Long> expiresNanos, AccessImage access) {
         Principal.User user() {
             return proof.login().user();
@@ -97,7 +98,7 @@ public final class LoginSession {
 
     /// The client as it is known now.
     ///
-    /// @param clientId what it calls itself in a request
+    /// @param clientId the client id in the request header
     public ClientIdentity client(String clientId) {
         var login = known.get();
         if (login.isPresent() && !client.principal().equals(login.get().user())) {
@@ -107,8 +108,8 @@ public final class LoginSession {
         return client;
     }
 
-    /// TLS has begun: a certificate may stand for a user. One that does not proves nothing, and its client can still
-    /// log in.
+    /// Identifies the client by its certificate after the TLS handshake. If the certificate maps to no user, the client
+    /// can still log in with SASL.
     ///
     /// @param authorizer records the login
     public void secured(SSLSession session, Authorizer authorizer) {
@@ -146,9 +147,9 @@ public final class LoginSession {
         checkStillHolds();
     }
 
-    /// For a request that has waited since it was admitted. Any thread.
+    /// Revalidates the login for a request that has waited since its admission. May be called on any thread.
     ///
-    /// @return why the login does not count any more; empty if it does
+    /// @return why the login is no longer valid; empty if it still is
     public Optional<String> lapse() {
         if (dependencies.mode() != AuthMode.ON) {
             return Optional.empty();
@@ -219,10 +220,10 @@ public final class LoginSession {
         return state instanceof State.Exchanging exchanging ? Optional.of(exchanging) : Optional.empty();
     }
 
-    /// The client has proved who it is.
+    /// Records a successful login.
     ///
     /// @param inFlight the exchange that proved it
-    /// @return for how many milliseconds that counts; 0: as long as the connection lasts
+    /// @return the session lifetime in milliseconds; 0 if it lasts as long as the connection
     public long proved(State.Exchanging inFlight, Proof proof) {
         var login = proof.login();
         var name = login.user().name();

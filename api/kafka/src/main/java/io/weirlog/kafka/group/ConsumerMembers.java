@@ -22,13 +22,13 @@ public final class ConsumerMembers {
         return Optional.ofNullable(members.getIfPresent(new Key(group, member)));
     }
 
-    /// The member, unless it may have gone on at another coordinator since: it names a later epoch than is known here,
-    /// or none since it leaves.
+    /// Returns the cached member, unless the entry may be stale after a coordinator change: the request has a later
+    /// epoch, or the negative epoch of a leave.
     Optional<ConsumerMember> findIn(int epoch, GroupId group, MemberId member) {
         return find(group, member).filter(known -> epoch >= 0 && known.epoch() >= epoch);
     }
 
-    /// Replaces what was known of an earlier life of the member: its epochs may have been higher, if the group was
+    /// Replaces the entry of an earlier incarnation of the member: its epochs may have been higher, if the group was
     /// deleted meanwhile.
     void joined(GroupId group, MemberId member, ConsumerMember now) {
         members.put(new Key(group, member), now);

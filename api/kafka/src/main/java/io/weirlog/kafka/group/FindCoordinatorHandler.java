@@ -27,7 +27,7 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
 /// Names the broker that coordinates a group or a transactional id: the leader of the partition that stores it.
 public final class FindCoordinatorHandler
         extends BrokerHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
-    /// From this version on several may be asked for at once.
+    /// From this version on a request may contain several keys.
     private static final int BATCHES_SINCE = 4;
     private static final int NO_BROKER = -1;
     private static final int TOPIC_SECONDS_MAX = 10;
@@ -74,8 +74,7 @@ public final class FindCoordinatorHandler
                 .thenApply(obstacle -> Reply.of(answer(request, context.version(), obstacle)));
     }
 
-    /// Why there are no coordinators yet. The topic that keeps the groups is created with the first lookup, and so is
-    /// the one for transactions.
+    /// Creates the internal topic for groups or transactions on the first lookup. Returns the reason if that fails.
     private CompletableFuture<Optional<String>> obstacle(byte type) {
         var image = topics.image();
         if (type == CoordinatorType.GROUP.id() && OffsetsTopic.in(image).isEmpty()) {
@@ -121,7 +120,7 @@ public final class FindCoordinatorHandler
         }
     }
 
-    /// Where it is kept; empty if there is no topic for it yet.
+    /// Returns the internal partition that stores the key; empty if its topic does not exist yet.
     private Optional<TopicPartition> partition(String key, byte type) {
         if (type == CoordinatorType.GROUP.id()) {
             return OffsetsTopic.in(topics.image()).map(topic -> OffsetsTopic.partitionOf(new GroupId(key), topic));

@@ -42,7 +42,8 @@ public final class GroupErrors {
         };
     }
 
-    /// The error for one of several groups. Other exceptions are bugs: they are thrown on, and fail the whole request.
+    /// Returns the Kafka error for one group of a request. Other exceptions are bugs: they are rethrown and fail the
+    /// whole request.
     public static ApiException of(Throwable failure) {
         var cause = Futures.cause(failure);
         if (cause instanceof ApiException expected) {

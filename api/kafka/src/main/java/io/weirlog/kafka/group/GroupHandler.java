@@ -59,8 +59,8 @@ public abstract class GroupHandler<Q extends ApiMessage, R extends ApiMessage> e
                 : Optional.of(member(member, generation, instance));
     }
 
-    /// Passes the result of a change to `audit`. The audit log has changes in the terms of the gRPC calls that do the
-    /// same, and these handlers make no such call.
+    /// Passes the result of a change to `audit`. The audit log records changes as their equivalent gRPC calls, which
+    /// these handlers bypass.
     final CompletableFuture<Reply> audited(
             CompletableFuture<Reply> answer, RequestContext context, Consumer<Status> audit) {
         return answer.whenComplete((reply, failure) -> {

@@ -53,7 +53,8 @@ public final class ListGroupsHandler extends GroupHandler<ListGroupsRequestData,
     protected CompletableFuture<Reply> handle(ListGroupsRequestData request, RequestContext context) {
         var listed = new ArrayList<ListedGroup>();
         if (wants(request, GroupType.SHARE)) {
-            // Programs that know only consumer groups send no filter, and must not fail with a coordinator of queues.
+            // Programs that know only consumer groups send no filter, and must not fail because a queue coordinator is
+            // unavailable.
             shares.list(!request.typesFilter().isEmpty()).forEach((group, state) -> {
                 if (wants(request, state)) {
                     listed.add(new ListedGroup()
@@ -66,7 +67,7 @@ public final class ListGroupsHandler extends GroupHandler<ListGroupsRequestData,
         }
         return all("", new ArrayList<>()).handle((found, failure) -> {
             if (failure != null) {
-                // A coordinator has just moved. For this request, clients retry after another error.
+                // A coordinator has just moved. For this API, clients retry after `COORDINATOR_NOT_AVAILABLE` instead.
                 throw GroupErrors.of(failure) instanceof NotCoordinatorException
                         ? Errors.COORDINATOR_NOT_AVAILABLE.exception()
                         : GroupErrors.of(failure);

@@ -174,8 +174,7 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                         .toList());
     }
 
-    /// As long as a transaction may change an offset, consumers ask again if they find that error at a partition. At
-    /// the group it would end them.
+    /// Reports `UNSTABLE_OFFSET_COMMIT` per partition, where consumers retry it. As a group error it would be fatal.
     private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup wanted, Errors error, short version) {
         if (error != Errors.UNSTABLE_OFFSET_COMMIT) {
             return OffsetFetchResponse.groupError(wanted, error, version);

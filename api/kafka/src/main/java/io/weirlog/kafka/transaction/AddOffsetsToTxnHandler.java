@@ -28,7 +28,7 @@ public final class AddOffsetsToTxnHandler
     @Override
     protected CompletableFuture<Reply> handle(AddOffsetsToTxnRequestData request, RequestContext context) {
         var producer = producer(request.producerId(), request.producerEpoch());
-        // The client has looked for the group's coordinator, or will: that makes the topic.
+        // The client's FindCoordinator request for the group creates the topic, either before or after this request.
         var partition = OffsetsTopic.in(topics.image())
                 .map(topic -> OffsetsTopic.partitionOf(new GroupId(request.groupId()), topic))
                 .orElseThrow(() -> Errors.COORDINATOR_LOAD_IN_PROGRESS.exception("there is no topic for groups yet"));

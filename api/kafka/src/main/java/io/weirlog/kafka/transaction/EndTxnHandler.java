@@ -40,7 +40,7 @@ public final class EndTxnHandler extends TransactionHandler<EndTxnRequestData, E
         return ask(request.transactionalId(), end, known).thenApply(reply -> {
             var next = ((TransactionReply.Ended) reply).next();
             if (!epochRises && !request.committed() && !next.equals(producer)) {
-                // The abort has raised the epoch, and the client has no way to hear of it. A commit that is
+                // The abort has raised the epoch, and this response version cannot report the new one. A commit that is
                 // repeated in an older version stays a success: the program must not write the records again.
                 throw TransactionErrors.fenced(known).exception();
             }

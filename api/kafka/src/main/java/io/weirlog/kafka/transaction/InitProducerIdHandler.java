@@ -62,7 +62,7 @@ public final class InitProducerIdHandler
                 new TransactionalId(request.transactionalId()),
                 request.transactionTimeoutMs(),
                 owner,
-                // The same for each time that it is sent.
+                // Derive the request id from the producer, so that it stays the same across retries.
                 owner.map(known -> new UUID(known.id(), known.epoch())),
                 END_MILLIS_MAX,
                 context.client().principalName());

@@ -20,7 +20,7 @@ final class TransactionErrors {
         return switch (reason) { // No default: a new reason must not compile until it has an error code.
             case UNKNOWN_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
             case FENCED -> fenced(known);
-            // Clients without that error keep their epoch, and the abort has taken it from them.
+            // Clients that lack this error keep their epoch, which the abort has fenced.
             case ABORTED -> known.hasAbortable() ? Errors.TRANSACTION_ABORTABLE : fenced(known);
             case NOT_OPEN, ENDED_OTHERWISE -> Errors.INVALID_TXN_STATE;
             case ENDING, IN_PROGRESS -> Errors.CONCURRENT_TRANSACTIONS;
@@ -28,7 +28,7 @@ final class TransactionErrors {
             case INVALID_ID, INVALID_REQUEST, OTHER_REQUEST -> Errors.INVALID_REQUEST;
             case UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
             case LIMIT_REACHED -> Errors.POLICY_VIOLATION;
-            // After this one clients of all versions ask again.
+            // Clients of all versions retry after this error.
             case NO_PRODUCER_ID, COORDINATOR_LOADING, BUSY, SHARE_FULL -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
         };
     }
@@ -37,7 +37,8 @@ final class TransactionErrors {
         return known.hasFenced() ? Errors.PRODUCER_FENCED : Errors.INVALID_PRODUCER_EPOCH;
     }
 
-    /// The error for one of several things. Other exceptions are bugs: they are thrown on, and fail the whole request.
+    /// Returns the Kafka error for one item of a request. Other exceptions are bugs: they are rethrown and fail the
+    /// whole request.
     static Errors of(Throwable failure) {
         var cause = Futures.cause(failure);
         if (cause instanceof ApiException expected) {

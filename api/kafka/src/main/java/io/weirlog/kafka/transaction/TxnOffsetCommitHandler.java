@@ -38,7 +38,7 @@ public final class TxnOffsetCommitHandler
         extends GroupHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
     /// From this version on the request makes the group a part of the transaction. Before, AddOffsetsToTxn does.
     private static final int JOINS_SINCE = 5;
-    /// From this version on clients know the error after which they abort, and go on with the next transaction.
+    /// The first version whose clients understand `TRANSACTION_ABORTABLE`.
     private static final int ABORTABLE_SINCE = 4;
 
     public TxnOffsetCommitHandler(ServedBroker broker) {
