@@ -46,7 +46,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// `weirlog.v1.AccessService`: translates; the metadata machine decides.
+/// Serves `weirlog.v1.AccessService`. It only translates messages; the metadata state machine decides.
 public final class AccessApi {
     private static final Duration LIFETIME_MAX = Duration.ofDays(3_660);
 
@@ -180,7 +180,7 @@ public final class AccessApi {
 
     private CompletableFuture<AlterRulesResponse> alterRules(AlterRulesRequest request) {
         var removed = AccessTranslation.rules(request.getRemoveList());
-        // The machine skips rules that it does not have, so the caller would take a role's rule for removed.
+        // The state machine ignores unknown rules, so the caller would wrongly believe that a role's rule was removed.
         if (removed.stream().anyMatch(rule -> rule.principal().isEmpty())) {
             throw new IllegalArgumentException(
                     "a rule to remove names neither a user nor a role: the rules of roles need a client of version 0.3.0 or later");

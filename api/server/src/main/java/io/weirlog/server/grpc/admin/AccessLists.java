@@ -153,7 +153,7 @@ final class AccessLists {
         }
     }
 
-    /// @throws IllegalArgumentException if nobody could ask that of a broker
+    /// @throws IllegalArgumentException if the request describes no valid access
     static AccessExplanation explained(MetadataImage image, ExplainAccessRequest request) {
         var resource = ResourcePattern.literal(
                 AccessTranslation.resourceType(request.getResourceType()), request.getResource());
@@ -183,7 +183,7 @@ final class AccessLists {
                 explained.decision(), explained.denials(), explained.missing().map(_ -> asked), explained.elsewhere());
     }
 
-    /// @param request one that can be explained
+    /// @param request must have passed validation
     static FixedRights.Result verdict(FixedRights fixed, ExplainAccessRequest request) {
         return fixed.verdict(
                 fixed.explainsAsSuper(request.getPrincipal()),
@@ -192,7 +192,7 @@ final class AccessLists {
                 request.getResource());
     }
 
-    /// @throws IllegalArgumentException if nobody could ask that of a broker
+    /// @throws IllegalArgumentException if the request describes no valid access
     static ExplainAccessResponse explanation(MetadataImage image, FixedRights fixed, ExplainAccessRequest request) {
         var explained = explained(image, request);
         var verdict = verdict(fixed, request);

@@ -47,10 +47,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// `weirlog.v1.AdminService`: translates; the metadata machine decides.
+/// Serves `weirlog.v1.AdminService`. It only translates messages; the metadata state machine decides.
 public final class AdminApi {
 
-    /// What a topic of the cluster's own lives by: groups and transactions would be lost, or have no coordinator.
+    /// The configs that cannot be changed on internal topics. A change could lose groups and transactions, or leave
+    /// them without a coordinator.
     private static final Set<String> KEEPING_CONFIGS =
             Set.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.IMPORTING, TopicConfigs.RETENTION_QUEUE);
 
@@ -136,7 +137,7 @@ public final class AdminApi {
 
     private CompletableFuture<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
         if (isInternal(request.getName())) {
-            // The number says where each group and transactional id lies: all would be looked for elsewhere.
+            // The partition count maps groups and transactional ids to partitions, so a change would misplace them.
             throw new ProblemException(ServerProblems.internalTopic(request.getName()));
         }
         return changes.createPartitions(request);
@@ -144,7 +145,7 @@ public final class AdminApi {
 
     private ListTopicConfigsResponse listTopicConfigs() {
         var answer = ListTopicConfigsResponse.newBuilder();
-        // They are this broker's configuration, and the values of most topics.
+        // The defaults reveal this broker's settings and the configs of most topics.
         var showsDefaults = CallRights.current().seesSettings();
         for (var key : TopicConfigs.keys().values()) {
             if (key.since() <= topics.image().featureLevel()) {
@@ -166,7 +167,7 @@ public final class AdminApi {
         if (!InternalTopics.isReserved(name)) {
             return createClientTopic(request);
         }
-        // Earlier releases allow the name. Stale metadata could hide that the cluster has left their level.
+        // Earlier feature levels allow the name. Refresh the metadata, in case the cluster has been upgraded since.
         return topics.newest()
                 .thenComposeAsync(
                         _ -> isInternal(name)

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Delays the changes of a topic that would lose records which only its disks or only its archive have.
+/// Delays topic changes that would lose records which exist only on the disks or only in the archive.
 ///
-/// @param executor may be blocked
+/// @param executor runs blocking tasks
 public record ArchiveWaits(
         TopicLookup topics,
         UploadFlushes flushes,
@@ -85,7 +85,7 @@ public record ArchiveWaits(
         }
     }
 
-    /// The repetition of a finished request deletes no other topic.
+    /// Returns whether the command would delete this topic. A retry of a finished request deletes no other topic.
     private static boolean deletes(MetadataImage image, MetadataCommand command, TopicId topic) {
         return image.dryRun(command) instanceof MetadataReply.TopicDeleted deleted
                 && deleted.id().equals(topic);

@@ -52,7 +52,7 @@ public final class BalanceApi {
 
     private record Preview(Survey survey, ClusterLoad load, BalancePlan.Planned plan) {}
 
-    /// @param executor may be blocked
+    /// @param executor runs blocking tasks
     public BalanceApi(
             TopicLookup topics, MetadataClient metadata, BalanceCalls brokers, LiveConfig config, Executor executor) {
         this.topics = topics;
@@ -84,7 +84,7 @@ public final class BalanceApi {
         var id = MetadataRequests.id(request.getRequestId());
         var image = topics.image();
         var removed = removed(image, request.getRemovedBrokerIdsList());
-        // A start that seems refused goes to the metadata all the same: it may be the retry of the active one.
+        // Propose the start even if the dry run rejects it: it may be a retry for the active rebalance.
         boolean refused = image.dryRun(startCommand(id, removed, Survey.NONE)) instanceof MetadataReply.Rejected;
         return CompletableFuture.supplyAsync(
                         () -> refused ? Survey.NONE : preview(image, removed).survey(), executor)

@@ -78,8 +78,8 @@ public final class ClusterApi {
     private final ArchiveRepairs archiveRepairs;
     private final DirectoryCalls directories;
 
-    /// @param notices what is good to know of this node
-    /// @param executor may be blocked
+    /// @param notices messages about this node for health reports
+    /// @param executor runs blocking tasks
     public ClusterApi(
             NodeFacts facts,
             MetadataClient metadata,
@@ -223,7 +223,7 @@ public final class ClusterApi {
                         answer(image, broker, quorum.map(known -> known.againstStopOf(request.getBrokerId()))));
     }
 
-    /// @param silentControllers empty if no active controller answers: then the next stop could be the one too many
+    /// @param silentControllers absent if no active controller answers; stopping another node is then unsafe
     private static CheckStopResponse answer(
             MetadataImage image, BrokerImage broker, Optional<List<Integer>> silentControllers) {
         var check = image.canStop(broker.id());

@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// What is wrong with a cluster, counted: what [ClusterCauses] and [PartitionCauses] find one by one.
+/// Summarizes the findings of [ClusterCauses] and [PartitionCauses] as health problems with counts.
 final class ClusterHealth {
     private static final int NAMED_MAX = 10;
-    /// How many partitions without a leader are told one by one why they have none.
+    /// The maximum number of leaderless partitions, and of damaged replicas, that are explained individually.
     static final int EXPLAINED_MAX = 10;
 
     private final Snapshot snapshot;
@@ -40,8 +40,8 @@ final class ClusterHealth {
         this.findings = ClusterCauses.of(snapshot, now);
     }
 
-    /// @param snapshot with the logs of [LeaderlessPartitions]
-    /// @return the worst first
+    /// @param snapshot must include the logs of [LeaderlessPartitions]
+    /// @return the problems, most severe first
     static List<HealthProblem> problems(Snapshot snapshot, Instant now) {
         var health = new ClusterHealth(snapshot, now);
         if (!snapshot.hasActiveController()) {
@@ -175,7 +175,7 @@ final class ClusterHealth {
         add(kind, singular, plural, named, List.of());
     }
 
-    /// @param details lines of their own
+    /// @param details appended to the message, one per line
     private void add(HealthProblemKind kind, String singular, String plural, List<String> named, List<String> details) {
         if (!named.isEmpty()) {
             var first = String.join(", ", named.subList(0, Math.min(NAMED_MAX, named.size())));

@@ -93,10 +93,10 @@ final class CoordinatorAnswers {
         return soon(transactions.describeTransaction(request));
     }
 
-    /// The transactions that have not ended, by the ids of their producers: the first thousands of them. Nothing if
-    /// nobody can tell.
+    /// Returns the unfinished transactions by producer id, at most `TRANSACTIONS_MAX`. The map is empty if the listing
+    /// fails.
     ///
-    /// @param rights of the one who asks, who is told only of the transactional ids that it may know
+    /// @param rights the caller's rights; transactional ids that it may not see are omitted
     CompletableFuture<Map<Long, Snapshot.Transaction>> openTransactions(CallRights rights) {
         var request = ListTransactionsRequest.newBuilder()
                 .setPageSize(TRANSACTIONS_MAX)
@@ -105,7 +105,8 @@ final class CoordinatorAnswers {
                         TransactionState.TRANSACTION_STATE_COMMITTING,
                         TransactionState.TRANSACTION_STATE_ABORTING))
                 .build();
-        // All of them, whichever thread this is: the others' times are told too.
+        // List in the root context, without the caller's rights: the begin times of hidden transactions are reported
+        // too.
         var listed = CompletableFuture.completedFuture(request)
                 .thenComposeAsync(transactions::listTransactions, Context.ROOT::run);
         return soon(listed)
@@ -128,7 +129,7 @@ final class CoordinatorAnswers {
         return answer.copy().orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    /// Whether the one who asks is to be told that, and nothing else: there is nothing that would have a cause.
+    /// Returns whether the problem goes to the caller unchanged, because there is no valid subject to explain.
     static boolean isFinal(Problem problem) {
         return switch (problem.getReason()) {
             case ERROR_REASON_UNKNOWN_GROUP,

@@ -8,8 +8,8 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 
-/// Refuses new partitions of clients that have created as many as their quota allows (KIP-599). Each costs the whole
-/// cluster something for good: to create them a little later would help nobody.
+/// Refuses new partitions once a client has used up its creation quota (KIP-599). Delaying the request would not help,
+/// because each partition is a permanent cost to the whole cluster.
 final class CreationQuota {
     private final TopicLookup topics;
 
@@ -17,8 +17,8 @@ final class CreationQuota {
         this.topics = topics;
     }
 
-    /// Must run in the client's call. A command that would be rejected counts for nothing: many programs create
-    /// their topics each time that they start.
+    /// Charges the partitions to the quota. Must run in the client's call. A command that would be rejected is free,
+    /// because many programs try to create their topics at every start.
     ///
     /// @throws ProblemException if the client is beyond its quota
     void charge(MetadataCommand command, int partitions) {

@@ -46,8 +46,8 @@ public final class DeleteRecordsCalls {
     private final Executor executor;
     private final Optional<Relay> relay;
 
-    /// @param executor where answers are sent: the partitions' owners have no time for that
-    /// @param relay the way to other leaders; empty where other brokers call: what they ask for goes no further
+    /// @param executor sends the responses, which keeps that work off the shards
+    /// @param relay forwards to other leaders; empty in the service that other brokers call, which never forwards
     public DeleteRecordsCalls(TopicLookup topics, ReplicaManager partitions, Executor executor, Optional<Relay> relay) {
         this.topics = topics;
         this.partitions = partitions;
@@ -56,7 +56,7 @@ public final class DeleteRecordsCalls {
         this.relay = relay;
     }
 
-    /// What other brokers call.
+    /// Returns the service that other brokers call.
     public ServerServiceDefinition relayedDefinition() {
         return new ServiceBuilder(AdminServiceGrpc.getServiceDescriptor())
                 .async(AdminServiceGrpc.getDeleteRecordsMethod(), this::deleteRecords)
@@ -77,7 +77,7 @@ public final class DeleteRecordsCalls {
 
     private CompletableFuture<DeleteRecordsResponse> delete(DeleteRecordsRequest request) {
         var wanted = request.getPartitionsList();
-        // Asked twice, "all there is" may be more than what was meant.
+        // A retried deletion up to the high watermark could remove more records than intended.
         var repeatable = wanted.stream().allMatch(DeleteRecordsPartition::hasOffset);
         var results = relay.isEmpty()
                 ? delete(wanted)
@@ -154,8 +154,8 @@ public final class DeleteRecordsCalls {
         };
     }
 
-    /// A new leader waits until it knows its end. What became of the deletion is only said by a broker that still
-    /// leads: others do not follow one that does not.
+    /// Deletes records locally. A new leader first waits for its high watermark to catch up. The new start or range
+    /// error is reported only after a leadership check, because replicas do not follow a deposed leader.
     private CompletableFuture<DeletionResult> delete(TopicPartition id, Optional<Offset> before, long deadlineNanos) {
         var judge = partitions.view(id);
         return partitions.deleteRecords(id, before).thenCompose(result -> {

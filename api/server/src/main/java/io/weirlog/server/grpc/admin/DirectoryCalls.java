@@ -140,7 +140,7 @@ final class DirectoryCalls {
                 : Optional.of(ServerProblems.invalidRequest("broker " + broker.id() + " has no replica of it"));
     }
 
-    /// Asks the broker, unless all names are ids.
+    /// Resolves directory names to ids. Asks the broker unless all names are already ids.
     private CompletableFuture<List<UUID>> ids(MetadataImage image, BrokerImage broker, List<String> names) {
         if (broker.directories().stream().map(UUID::toString).toList().containsAll(names)) {
             return CompletableFuture.completedFuture(

@@ -49,9 +49,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// `weirlog.v1.ExplainService`: asks those who know, and has the causes found in what they say.
+/// Serves `weirlog.v1.ExplainService`. Collects state from brokers and coordinators and derives causes from it.
 public final class ExplainApi {
-    /// Partitions in trouble that their brokers are asked about.
+    /// The maximum number of partitions that one explanation asks the brokers about.
     private static final int PARTITIONS_ASKED_MAX = 200;
 
     private final TopicLookup topics;
@@ -90,7 +90,7 @@ public final class ExplainApi {
         return explanation.thenApply(found -> ExplainTranslation.message(found, index));
     }
 
-    /// With the names of the producers whose transactions are open there.
+    /// Takes a snapshot of the partitions, including the transactional ids of their open transactions.
     private CompletableFuture<Snapshot> snapshot(Collection<TopicPartition> partitions) {
         return named(snapshots.take(partitions));
     }
@@ -129,7 +129,7 @@ public final class ExplainApi {
     private CompletableFuture<Explanation> topic(String name) {
         var topic = topics.require(name, ByteString.EMPTY, OptionalInt.empty());
         var troubled = PartitionCauses.inTrouble(topic);
-        // Those that the metadata show to be well may hold readers back, or have a failed disk.
+        // Partitions that look healthy in the metadata may still block readers or have a failed disk.
         var asked = first(
                 Stream.concat(troubled.stream(), partitions(topic)).distinct().toList());
         return snapshot(asked)
@@ -211,8 +211,8 @@ public final class ExplainApi {
                 problem -> silent(new TransactionFinding.NoCoordinator(id, problem.getMessage()), home));
     }
 
-    /// @param told goes on with what the coordinator said
-    /// @param silent goes on if there is no coordinator that could answer
+    /// @param told continues with the coordinator's response
+    /// @param silent continues if no coordinator answered
     private static <R> CompletableFuture<Explanation> coordinated(
             CompletableFuture<R> asked,
             Function<R, CompletableFuture<Explanation>> told,
@@ -228,19 +228,19 @@ public final class ExplainApi {
                 });
     }
 
-    /// @param home whose leader should have answered; empty: there is no such topic yet
+    /// @param home the coordinator's partition; empty if its topic does not exist yet
     private CompletableFuture<Explanation> silent(Finding finding, Optional<TopicPartition> home) {
         return blocking(home.stream().toList()).thenApply(blocking -> Explanations.noCoordinator(finding, blocking));
     }
 
-    /// Most of the time there is nobody to ask.
+    /// Returns the findings that block these partitions. The list is usually empty, and then no broker is asked.
     private CompletableFuture<List<PartitionFinding>> blocking(List<TopicPartition> partitions) {
         return partitions.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
                 : snapshots.take(partitions).thenApply(snapshot -> Explanations.blocking(snapshot, partitions));
     }
 
-    /// Partitions whose leaders did not say where they end.
+    /// Returns the group's partitions whose leaders reported no high watermark.
     private List<TopicPartition> unanswered(DescribeGroupResponse group) {
         return first(group.getOffsetsList().stream()
                 .filter(offset -> !offset.hasHighWatermark())
@@ -248,7 +248,8 @@ public final class ExplainApi {
                 .toList());
     }
 
-    /// Those without which the transaction does not end. While it ends, a leader may hang that looks well.
+    /// Returns the partitions that may keep the transaction from ending. During a commit or abort that includes
+    /// healthy-looking ones, because their leader may hang.
     private List<TopicPartition> partitions(DescribeTransactionResponse transaction) {
         var state = transaction.getSummary().getState();
         var ends = state == TransactionState.TRANSACTION_STATE_COMMITTING

@@ -7,7 +7,7 @@ import io.weirlog.server.explain.Words;
 import io.weirlog.v1.ExplainResponse;
 import io.weirlog.v1.Finding;
 
-/// Explanations as messages.
+/// Converts explanations to protobuf.
 final class ExplainTranslation {
     private ExplainTranslation() {}
 

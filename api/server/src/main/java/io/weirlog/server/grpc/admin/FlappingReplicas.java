@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/// Replicas that leave the in-sync set and join it again, over and over: something is wrong with them that a look
-/// at the metadata does not show, since they are in sync half of the time.
+/// Detects replicas that repeatedly leave and rejoin the in-sync set. A single metadata image misses the fault, because
+/// they are in sync half of the time.
 public final class FlappingReplicas implements MetadataListener {
     static final Duration WINDOW = Duration.ofMinutes(10);
-    /// A restart or two are nothing.
+    /// High enough to ignore one or two restarts.
     static final int JOINS_MIN = 4;
-    /// After a restart each replica of a broker joins once: of large clusters the latest joins are known.
+    /// Only the latest joins are kept. A restart causes one join per replica, which adds up in a large cluster.
     private static final int JOINS_KNOWN_MAX = 20_000;
 
     private final LongSupplier nanoTime;

@@ -20,8 +20,8 @@ import java.util.UUID;
 final class LockoutCheck {
     private LockoutCheck() {}
 
-    /// Whether the rules let `author` change rules now, and would not afterwards. Nobody is locked out who has shown no
-    /// name, or may not change rules now: then the right to do so does not come from the rules.
+    /// Returns whether the change would remove the right of `author` to change rules. Returns false if the author is
+    /// anonymous or the rules do not grant that right now, because the right then has another source.
     static boolean follows(MetadataImage image, AccessRequest change, ClientIdentity author) {
         return switch (author.principal()) {
             case ClientIdentity.Principal.Anonymous() -> false;

@@ -20,14 +20,14 @@ import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands what clients want changed to the metadata, and sees to it that each of them is answered.
+/// Proposes clients' changes to the metadata and turns every outcome into a response or an error.
 final class MetadataRequests {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataRequests.class);
 
     private final MetadataClient metadata;
     private final Executor executor;
 
-    /// @param executor runs what makes the answers, and may be blocked by it
+    /// @param executor builds the responses, which may block
     MetadataRequests(MetadataClient metadata, Executor executor) {
         this.metadata = metadata;
         this.executor = executor;
@@ -35,8 +35,8 @@ final class MetadataRequests {
 
     /// Fails with a [ProblemException].
     ///
-    /// @param reply that the machine gives if it accepts the command
-    /// @param topic that the request concerns; empty text: it concerns none
+    /// @param reply the reply type of an accepted command
+    /// @param topic the topic that the request concerns; empty for none
     /// @param answer makes the response from the reply
     <R extends MetadataReply, T> CompletableFuture<T> propose(
             MetadataCommand command, Class<R> reply, String topic, Function<R, T> answer) {
@@ -47,7 +47,7 @@ final class MetadataRequests {
                                 throw new ProblemException(Rejections.failed(failure));
                             }
                             if (!reply.isInstance(accepted(given, topic))) {
-                                // At the first feature level the machine does not tell requests apart.
+                                // At the first feature level the state machine does not detect a reused request id.
                                 throw ProblemException.invalid(
                                         "another request was made under this `request_id`: use a new one for each request");
                             }
@@ -56,7 +56,7 @@ final class MetadataRequests {
                         executor);
     }
 
-    /// As above, for a command that concerns no topic and whose reply is the metadata index.
+    /// Proposes a command that concerns no topic and whose reply is the metadata index.
     <T> CompletableFuture<T> propose(MetadataCommand command, LongFunction<T> answer) {
         return propose(command, MetadataReply.Done.class, "", done -> answer.apply(done.index()));
     }

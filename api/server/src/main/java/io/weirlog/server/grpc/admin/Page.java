@@ -12,15 +12,15 @@ record Page<T>(List<T> items, String nextToken) {
     private static final int SIZE_DEFAULT = 500;
     private static final int SIZE_MAX = 5_000;
 
-    /// @throws ProblemException if there is no page of that size
+    /// @throws ProblemException if the size is out of range
     static void checkSize(int size) {
         if (size < 0 || size > SIZE_MAX) {
             throw ProblemException.invalid("`page_size` must be between 0 and " + SIZE_MAX);
         }
     }
 
-    /// @param rest the items behind the page before, in order
-    /// @param size 0 for the usual one
+    /// @param rest the items after the previous page, in order
+    /// @param size 0 for the default
     static <T> Page<T> of(Stream<T> rest, int size, Function<T, String> token) {
         int itemsMax = size == 0 ? SIZE_DEFAULT : size;
         var items = rest.limit(itemsMax + 1L).toList();

@@ -40,7 +40,7 @@ public final class PendingSwitchOffs implements MetadataListener {
     private final Executor executor;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    /// @param executor may be blocked
+    /// @param executor runs blocking tasks
     public PendingSwitchOffs(
             TopicLookup topics,
             ReplicaDownloads downloads,

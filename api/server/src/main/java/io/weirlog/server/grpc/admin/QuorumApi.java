@@ -60,9 +60,9 @@ public final class QuorumApi {
 
     /// @param quorum this node's own member, if it is a controller
     /// @param image the metadata as this node knows them
-    /// @param client forgets a controller that was removed
-    /// @param active how to ask the active controller, if it is another node and known; never on a connection from
-    ///     another node, so that nothing goes round in circles
+    /// @param client unregisters a removed controller
+    /// @param active supplies a stub for the active controller, if that is a known other node; always empty for calls
+    ///     from other nodes, to prevent forwarding loops
     public QuorumApi(
             BrokerId self,
             Optional<MetadataQuorum> quorum,
@@ -133,7 +133,7 @@ public final class QuorumApi {
         return answer.build();
     }
 
-    /// @param known the metadata, if this node has all of them
+    /// @param known the metadata, if this node has caught up
     private static Controller encoded(Member member, boolean joining, Optional<MetadataImage> known) {
         var controller = Controller.newBuilder()
                 .setNodeId(member.id().value())
@@ -194,8 +194,8 @@ public final class QuorumApi {
                         .build());
     }
 
-    /// Whoever does not vote any more need not be found any more. What is left of a removal that was not finished is
-    /// made up for.
+    /// Removes a voter and then unregisters it as a controller. Also completes an earlier removal that stopped between
+    /// the two steps.
     private CompletableFuture<MembershipResult> remove(MetadataQuorum own, BrokerId node) {
         return own.removeVoter(node).thenCompose(result -> {
             boolean left = result instanceof MembershipResult.Refused(var reason, var _)
@@ -239,13 +239,13 @@ public final class QuorumApi {
                 Map.of("refusal", reason.name()));
     }
 
-    /// Each of these calls may be made again, so a caller who waits a little gets further.
+    /// Returns a retryable error, because all calls of this service are safe to repeat.
     private static Problem noneActive(String message) {
         return ServerProblems.retryable(Problems.problem(
                 Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, message + ": try again"));
     }
 
-    /// A node that is no controller has no answers for retries, and so another hash.
+    /// Hashes the metadata on a voter. Other nodes lack the stored replies for retries, so their hash would differ.
     private CompletableFuture<HashMetadataResponse> hashMetadata(HashMetadataRequest request) {
         boolean keeps = quorum.filter(own -> !(own.role() instanceof QuorumRole.NotVoter))
                 .isPresent();

@@ -27,7 +27,7 @@ import io.weirlog.v1.Replicas;
 import io.weirlog.v1.ResizeTopic;
 import java.util.List;
 
-/// Moves of partitions: where they could go, which are under way, and how much of them there is on this broker.
+/// Plans and lists partition reassignments, and describes this broker's replicas to show their progress.
 final class Reassignments {
     private static final int REPLICAS_PER_REQUEST_MAX = 1_000;
 

@@ -90,7 +90,8 @@ public final class RecoveryApi {
                         .build());
     }
 
-    /// Logs of one history would be truncated to the chosen one, and not set aside.
+    /// Returns whether the logs have different histories to choose from. Logs of the same history would be truncated to
+    /// the chosen one instead of being set aside.
     private static boolean offersChoice(PartitionReview review) {
         return review.stage() == PartitionReview.Stage.CONFLICT
                 || (review.isStopped() && !review.foreign().isEmpty());

@@ -13,16 +13,16 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts the metadata machine's refusals into the contract's words.
+/// Translates the metadata state machine's rejections into protobuf problems.
 final class Rejections {
     private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
-    /// Where nobody has been there for a while, clients need not ask all the time. The Java client waits that long
-    /// for an answer, and so fails at once.
+    /// The retry delay during a lasting controller outage. The Java client's timeout is equally long, so it fails at
+    /// once instead of retrying.
     private static final long OUTAGE_RETRY_MILLIS = 30_000;
 
     private Rejections() {}
 
-    /// @param topic that the request concerns; empty text: it concerns none
+    /// @param topic the topic that the request concerns; empty for none
     static Problem problem(MetadataReply.Rejected rejected, String topic) {
         return switch (rejected.reason()) {
             case TOPIC_NOT_FOUND -> ServerProblems.unknownTopic(topic);
@@ -94,7 +94,7 @@ final class Rejections {
                 : Problems.problem(code, reason, rejected.message(), Map.of("topic", ServerProblems.shortened(topic)));
     }
 
-    /// What a proposal that failed is told as.
+    /// Returns the client's error for a failed proposal.
     static Problem failed(Throwable failure) {
         var cause = Futures.cause(failure);
         if (cause instanceof MetadataUnavailableException unavailable) {

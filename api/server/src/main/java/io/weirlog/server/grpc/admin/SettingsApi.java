@@ -36,7 +36,7 @@ public final class SettingsApi {
     private final MetadataPropagation propagation;
     private final Executor executor;
 
-    /// @param executor may be blocked
+    /// @param executor runs blocking tasks
     public SettingsApi(
             TopicLookup topics,
             MetadataClient metadata,

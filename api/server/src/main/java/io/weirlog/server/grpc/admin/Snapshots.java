@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Gathers what causes are looked for in. Whoever does not answer within seconds is silent: that is an answer, too.
+/// Collects the cluster state that health checks and explanations analyze. A node that does not answer within seconds
+/// is recorded as silent.
 ///
 /// @param voters asks the active controller; completes normally, with nothing if it does not answer
 /// @param flapping follows the metadata
@@ -31,10 +32,10 @@ public record Snapshots(
         TroubleTimes times,
         StorageQuotas quotas,
         HealObstacles healing) {
-    /// Always completes normally. The metadata are those of the moment when all have answered: who was silent may be
-    /// out of service by then, and others lead what it led.
+    /// Takes a snapshot, and always completes normally. The metadata are read after the reports have arrived, so a
+    /// silent broker may be fenced and its partitions may have new leaders by then.
     ///
-    /// @param partitions that brokers are asked about, as many as [BrokerReports] takes
+    /// @param partitions the partitions to ask the brokers about, up to the limit of [BrokerReports]
     CompletableFuture<Snapshot> take(Collection<TopicPartition> partitions) {
         var unhealed = healing.find(topics.image(), () -> times.known()::isOutOfSyncSince);
         return voters.get()
@@ -54,12 +55,13 @@ public record Snapshots(
                                 unhealed.join()));
     }
 
-    /// With the reports of all nodes, controllers included.
+    /// Takes a snapshot with the reports of all nodes, including controllers.
     CompletableFuture<Snapshot> takeWithNodes(Collection<TopicPartition> partitions) {
         return take(partitions).thenCombine(nodes.ask(topics.image()), Snapshot::withNodes);
     }
 
-    /// With the reports of the nodes that are not missing. A dead host would delay every answer by the time limit.
+    /// Takes a snapshot with node reports, but skips missing nodes. A dead host would delay every answer until the
+    /// timeout.
     CompletableFuture<Snapshot> takeWithLiveNodes(Collection<TopicPartition> partitions) {
         return take(partitions)
                 .thenCompose(snapshot ->

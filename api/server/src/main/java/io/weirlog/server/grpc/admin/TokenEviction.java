@@ -11,17 +11,17 @@ import java.util.Optional;
 /// Removes expired tokens when new ones need their places. Until then they stay listed, which explains why a program is
 /// refused.
 final class TokenEviction {
-    /// So many may be created at the same time, by several brokers that revoke the same one.
+    /// Headroom for concurrent creations, in which several brokers may evict the same token.
     private static final int SPARE = 100;
 
     private TokenEviction() {}
 
-    /// The expired token that has to go before there is another one.
+    /// Returns the expired token to revoke before a new one is created, if room is needed.
     static Optional<AccessToken> inTheWay(AccessImage access, Instant now) {
         return oldestExpired(access.tokens(), MetadataLimits.TOKENS_MAX - SPARE, now);
     }
 
-    /// The same for a token that a user creates for themselves.
+    /// Returns the expired token to revoke before a user creates their own token, if room is needed.
     static Optional<AccessToken> inTheWayOf(String user, AccessImage access, Instant now) {
         var own = access.tokens(user).filter(AccessToken::selfIssued).toList();
         return oldestExpired(own, MetadataLimits.OWN_TOKENS_PER_USER_MAX, now)

@@ -42,7 +42,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Changes of topics that exist: their configs, their partitions, who holds and who leads these.
+/// Changes the configs, partition counts, replicas and leaders of existing topics.
 final class TopicChanges {
     private final TopicLookup topics;
     private final MetadataRequests requests;
@@ -52,7 +52,7 @@ final class TopicChanges {
     private final Supplier<NodeConfig.NewTopics> defaults;
     private final CreationQuota quota;
 
-    /// @param defaults what new topics have
+    /// @param defaults the defaults for new topics
     TopicChanges(
             TopicLookup topics,
             MetadataRequests requests,
@@ -88,7 +88,8 @@ final class TopicChanges {
         return requests.propose(command, MetadataReply.Done.class, request.getName(), _ -> {
             committed.run();
             if (namesImporting(request)) {
-                // Writers come as soon as this is answered: a leader that is behind would refuse them for good.
+                // Wait for the leaders: writers start right after the response, and a stale leader's refusal would be
+                // final.
                 topics.image().topic(request.getName()).ifPresent(openings::await);
             }
             var answer = AlterTopicResponse.newBuilder()
@@ -148,8 +149,8 @@ final class TopicChanges {
         };
     }
 
-    /// Whoever is in service and does not say how far its log goes may have the most complete one: nobody is
-    /// elected before it answers or is out of service.
+    /// Runs an unclean election. It is refused while an unfenced replica does not report its log end, because that
+    /// replica may have the most complete log.
     private CompletableFuture<ElectLeadersResponse> electUnclean(RequestId requestId, List<TopicPartition> partitions) {
         var image = topics.image();
         return reports.ask(image, partitions).thenCompose(answers -> {
@@ -221,7 +222,8 @@ final class TopicChanges {
         return answer.build();
     }
 
-    /// What cannot be found gets an id that no topic has: the machine then says so, in its place of the answer.
+    /// Resolves a partition. An unknown one gets a random topic id, so that the state machine reports it at the right
+    /// position in its reply.
     private TopicPartition partition(String topic, int partition) {
         return topics.image()
                 .topic(topic)

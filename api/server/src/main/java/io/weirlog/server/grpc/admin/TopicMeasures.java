@@ -22,7 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Puts together what each broker measures of the topics that it leads partitions of.
+/// Combines the topic measurements of all partition leaders.
 final class TopicMeasures {
     private static final int PAGE_SIZE_DEFAULT = 100;
     private static final int PAGE_SIZE_MAX = 1_000;
@@ -31,7 +31,7 @@ final class TopicMeasures {
 
     private final TopicLookup topics;
     private final BrokerObservations brokers;
-    /// As of the latest look: most topics are the same at the next one.
+    /// Caches the counts of the last request, because most topics do not change between requests.
     private volatile Map<TopicId, Troubled> troubled = Map.of();
 
     /// How many partitions of a topic have problems.
@@ -71,7 +71,7 @@ final class TopicMeasures {
                 .thenApply(answers -> page(image, rights, request, answers));
     }
 
-    /// Of all topics, by their ids. An image has the same objects as the one before for all that has not changed.
+    /// Returns the problem counts by topic id. Unchanged topics keep their object in a new image and are not recounted.
     @SuppressWarnings("ReferenceEquality") // To compare all partitions would cost what this saves.
     private Map<TopicId, Troubled> troubled(MetadataImage image) {
         var known = troubled;

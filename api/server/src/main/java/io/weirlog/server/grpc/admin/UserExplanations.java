@@ -33,7 +33,7 @@ record UserExplanations(FixedRights fixed) {
         }
     }
 
-    /// @throws IllegalArgumentException if nobody could ask that of a broker
+    /// @throws IllegalArgumentException if the subject describes no valid access
     private Explanation access(UserSubject user, MetadataImage image) {
         var asked = ExplainAccessRequest.newBuilder()
                 .setPrincipal(user.getPrincipal())

@@ -44,8 +44,8 @@ import java.util.concurrent.TimeUnit;
 /// any --another stream goes on as this member, another process under its instance id,
 ///       a subscription that cannot be, a group that is full--> the stream ends
 /// ```
-/// Others may own what a member in doubt has, so it is sent no more records. Whether they do, only a coordinator
-/// knows: one that has just taken over gives every member another session.
+/// A member in doubt gets no more records, because others may own its partitions. Only a coordinator knows whether they
+/// do: a newly elected one restarts every member's session timeout.
 ///
 /// One heartbeat is in flight at a time, and long-polls the coordinator for changes. When the stream has a change to
 /// report, such as an acknowledged revocation, it sends a new heartbeat at once and ignores the previous one's

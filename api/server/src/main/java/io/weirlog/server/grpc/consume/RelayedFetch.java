@@ -33,17 +33,17 @@ import org.jspecify.annotations.Nullable;
 
 /// A Fetch from partitions that other brokers lead, or some of them.
 ///
-/// One leader for all of them is asked for everything and does the waiting. Of several, each is asked what it has now;
-/// if that is less than the reader wants, all are asked to tell when there is more, and then what they have once again:
-/// nobody but this broker knows what they have together.
+/// If one broker leads all partitions, it gets the whole request and does the waiting. With several leaders, only this
+/// broker knows the total size, so it fetches from each without waiting. If that yields too little, it long-polls all
+/// of them for new records and then fetches again.
 /// ```
 /// look at all -> enough, time over, a problem -> answer
 ///      ^  |
 ///      |  too little -> wait for any of them, or for the end of the time
 ///      +------------------+
 /// ```
-/// What other brokers send comes as batches, whatever the reader wants; records are made of them here. Everything
-/// happens on the task's sequential executor.
+/// Other brokers always send encoded batches, which are decoded here if the client wants plain records. All work runs
+/// on the task's sequential executor.
 final class RelayedFetch {
     /// How long a leader may take beyond the requested wait. After that its partitions report an unresponsive leader.
     private static final long ANSWER_MILLIS_MAX = 1_000;

@@ -14,7 +14,7 @@ import java.util.Set;
 /// The copy of a dead job: its key, value and headers, and further headers with its origin and reason as text. It gets
 /// a new timestamp, so that the dead topic's retention counts from the job's death.
 ///
-/// @param bytes an upper bound of what it takes in a batch
+/// @param bytes an upper bound of its encoded size in a batch
 record DeadLetter(Receipt receipt, Record record, long bytes) {
     private static final String PREFIX = "weirlog.dead.";
     private static final Set<String> ORIGIN =

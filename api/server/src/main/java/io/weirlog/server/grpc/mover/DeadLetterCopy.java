@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionException;
 /// Each batch is written in one transaction with its receipts, so a job is dead if and only if its letter is committed
 /// (Q7). A job that cannot be copied stays dying, and is tried again.
 final class DeadLetterCopy {
-    /// Of the records that are in memory, after decompression. A single one may be larger.
+    /// The limit on decompressed records in memory. A single record may exceed it.
     static final int BYTES_MAX = 1 << 20;
 
     private static final Verdict LATER = new Verdict.Retry(OptionalLong.of(5_000), "");

@@ -69,7 +69,7 @@ public final class MoverServices implements AutoCloseable {
                 broker.executor());
     }
 
-    /// Learns from the metadata which steps this broker leads.
+    /// Returns the listener that starts and stops delay movers as this broker's leaderships change.
     public MetadataListener follower() {
         return delays;
     }

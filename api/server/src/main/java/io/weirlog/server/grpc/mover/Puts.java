@@ -60,7 +60,7 @@ public final class Puts {
     private final Targets targets;
     private final TopicCreation creation;
 
-    /// @param creation of `__delayed`
+    /// @param creation creates `__delayed`
     Puts(MoverServices.Dependencies broker, Targets targets, TopicCreation creation) {
         this.broker = broker;
         this.topics = broker.topics();

@@ -126,7 +126,7 @@ final class Targets {
         long now = System.nanoTime();
         var former = failures.getIfPresent(id);
         long firstNanos = former != null && former.epoch().equals(epoch) ? former.firstNanos() : now;
-        // No other records gain time while a step is avoided.
+        // Avoiding a partition of `__delayed` speeds up no other records, so the factor does not apply to it.
         boolean isStep = DelayedTopic.TOPIC
                 .in(topics.image())
                 .filter(steps -> steps.id().equals(id.topicId()))
@@ -135,8 +135,9 @@ final class Targets {
         failures.put(id, new Failure(epoch, firstNanos, now + Math.clamp(nanos, AVOIDED_NANOS_MIN, AVOIDED_NANOS_MAX)));
     }
 
-    /// Other problems concern the transaction or its records. Refused records count unless they fail alone: a leader
-    /// may refuse them at each attempt, for example because their timestamp is too far from its own clock.
+    /// Returns whether the problem counts against the partition rather than the transaction or its records. Refused
+    /// records count if the transaction has other partitions: a leader may refuse them at each attempt, for example
+    /// because their timestamp is too far from its own clock.
     private static boolean isOfPartition(Problem problem, boolean alone) {
         return !TransactionProblems.endsAttempt(problem)
                 && !(alone && problem.getCode() == Status.Code.INVALID_ARGUMENT.value())

@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 ///   ^            |  the broker does not lead, and surely has not appended
 ///   +- refused <-+
 /// ```
-/// No append overtakes another. Those sent must all be answered before any is sent to another broker. What was refused
-/// is sent again before all that is held, unless an append sent after it may be in the log: then it is too late for it,
-/// and its writer is told that it was not appended.
+/// No append overtakes another. All in-flight appends must be answered before any is sent to another broker. A refused
+/// append is retried before the held ones, unless a later append may already be in the log. In that case it fails as
+/// not appended.
 ///
 /// Answers arrive on shard, network and timer threads. Their callbacks run inside this object's monitor, which keeps
 /// them in order.

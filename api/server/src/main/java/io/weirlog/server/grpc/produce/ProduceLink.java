@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// open      the leader drains -> closing; the call fails: nobody knows what became of the appends -> ended
 /// closing   the last append is answered, or the call fails -> ended
 /// ```
-/// It is called off when nobody needs it any more, or when it does not open; then it ends as by any other failure.
+/// The stream is cancelled when it is no longer needed or does not open in time. It then ends like a failed call.
 ///
 /// Appends wait until the leader has answered `initial`, so an unreachable leader has certainly appended nothing.
 /// Answers are delivered outside the monitor, in arrival order.

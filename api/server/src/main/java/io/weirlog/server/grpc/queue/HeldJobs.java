@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 /// sequential executor.
 final class HeldJobs implements AutoCloseable {
     private static final long INTERVAL_MILLIS_MIN = 20;
-    /// Jobs that were settled elsewhere, as by Write, leave only with an extension. A full stream looks this often.
+    /// The longest extension interval of a full stream. Only an extension detects jobs that were settled elsewhere,
+    /// such as by Write.
     private static final long FULL_INTERVAL_MILLIS = 1_000;
 
     private final WorkerCalls shared;

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// Turns leased ranges into jobs for a gRPC worker, and checks its rights to their topics. Thread-safe.
 final class JobDelivery {
     private static final int DEFAULT_BYTES = 1 << 20;
-    /// What a job takes beyond its stored record, with names of a common length.
+    /// The bytes that a job adds to its stored record, assuming names of typical length.
     private static final int ENVELOPE_BYTES = 128;
 
     private final TopicLookup topics;
@@ -44,7 +44,7 @@ final class JobDelivery {
         this.responseBytesMax = responseBytesMax;
     }
 
-    /// @param bytes of the jobs
+    /// @param bytes the serialized size of the jobs
     record Delivered(List<Job> jobs, long bytes) {}
 
     /// Returns the limit that a request's `max_bytes` stands for.
@@ -84,8 +84,8 @@ final class JobDelivery {
                 .findFirst();
     }
 
-    /// Blocks. Records that are gone, unreadable or beyond `bytesMax` return to the coordinator before this does, so
-    /// there may be no job at all.
+    /// Reads the leased ranges into jobs. Blocks. Records that are gone, unreadable or beyond `bytesMax` are handed
+    /// back to the coordinator before this method returns, so the result may be empty.
     ///
     /// @throws ProblemException if the worker may not read one of the topics; all ranges are given back then
     Delivered deliver(String queue, List<LeasedRange> ranges, long bytesMax, CallRights rights) {

@@ -74,7 +74,7 @@ final class QueueCalls implements AutoCloseable {
         return QueuesTopic.in(topics.image()).isPresent();
     }
 
-    /// The call outlives its client's: leases must be given back after the client has gone.
+    /// Sends the call outside the client's context, because leases must be returned even after the client has gone.
     private <M, A> CompletableFuture<A> send(
             CoordinatorCall<M, A, QueueRequest, QueueReply> call, M message, long waitMillisMax) {
         var previous = Context.ROOT.attach();

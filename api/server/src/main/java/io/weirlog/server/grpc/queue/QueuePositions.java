@@ -174,7 +174,8 @@ final class QueuePositions {
         });
     }
 
-    /// A time after all records stands for the end. That is looked up first, so no record falls in between.
+    /// Looks up the offsets. A timestamp after the last record resolves to the log's end, which is looked up first so
+    /// that no record is skipped.
     private CompletableFuture<List<Found>> find(List<ListOffsetsPartition> queries, Isolation isolation) {
         var byTime = queries.stream().anyMatch(query -> query.getPosition().hasTimestamp());
         var endQueries = queries.stream()

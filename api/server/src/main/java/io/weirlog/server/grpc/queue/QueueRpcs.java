@@ -38,7 +38,7 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// The calls that a queue's coordinator answers, as messages and as the machine knows them.
+/// Defines the RPCs of a queue's coordinator, and their translation to state machine requests.
 final class QueueRpcs {
     static final CoordinatorCall<LeaseRangesRequest, LeaseRangesResponse, QueueRequest, QueueReply> LEASE = call(
             QueueCoordinatorServiceGrpc.getLeaseRangesMethod(),

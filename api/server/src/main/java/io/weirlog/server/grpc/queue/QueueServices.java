@@ -72,7 +72,7 @@ public final class QueueServices implements AutoCloseable {
             Relay relay,
             Executor executor) {}
 
-    /// @param unread bounds what clients were sent and have not read
+    /// @param unread limits the memory of responses that clients have not read
     public QueueServices(
             NodeConfig config,
             Broker broker,

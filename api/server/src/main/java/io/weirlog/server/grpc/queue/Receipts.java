@@ -27,9 +27,10 @@ final class Receipts {
         this.queue = queue;
     }
 
-    /// A bad receipt fails alone. A bad outcome or duration is a mistake of the program, and fails the request.
+    /// Adds settlements. An invalid receipt is refused individually. An invalid outcome or duration is a programming
+    /// error and fails the request.
     ///
-    /// @throws ProblemException for the latter
+    /// @throws ProblemException if an outcome or duration is invalid, or there are too many receipts
     void add(List<ByteString> done, List<io.weirlog.v1.Settlement> others) {
         if (done.size() + others.size() > QueueLimits.JOBS_MAX) {
             throw ProblemException.invalid("a request has at most " + QueueLimits.JOBS_MAX + " receipts");

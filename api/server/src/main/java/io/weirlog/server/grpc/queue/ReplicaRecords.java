@@ -82,7 +82,7 @@ final class ReplicaRecords implements LeasedRecords.Source {
                         ANSWER_MILLIS_MAX);
                 var fetched =
                         leaders.whileLeading(id, leader.get(), asked).join().getPartitions(0);
-                // A leader that does not know the records' epoch may have others at their offsets.
+                // A leader from before the records' epoch may have different records at these offsets.
                 if (fetched.getLeader().getLeaderEpoch() >= epoch.value()) {
                     return chunk(
                             fetched, from, new LeaderEpoch(fetched.getLeader().getLeaderEpoch()));

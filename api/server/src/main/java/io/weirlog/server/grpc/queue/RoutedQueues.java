@@ -125,8 +125,8 @@ final class RoutedQueues implements Queues {
                         .build());
     }
 
-    /// Kafka's tools and the access rules have one namespace for both. Two coordinators cannot exclude a race; a group
-    /// and a queue of one name then work side by side.
+    /// Fails if a consumer group has the queue's name, because Kafka's tools and the access rules use one namespace for
+    /// both. The two coordinators can race; a group and a queue of the same name then work side by side.
     private CompletableFuture<Void> refuseGroup(String queue) {
         if (OffsetsTopic.in(topics.image()).isEmpty()) {
             return CompletableFuture.completedFuture(null);

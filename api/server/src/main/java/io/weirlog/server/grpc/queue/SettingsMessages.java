@@ -138,7 +138,7 @@ final class SettingsMessages {
         return settings.committedOnly() ? Isolation.ISOLATION_READ_COMMITTED : Isolation.ISOLATION_READ_UNCOMMITTED;
     }
 
-    /// Returns what the start means at this moment.
+    /// Converts a start to a position. A relative time is resolved against the current clock.
     static StartPosition position(Start start) {
         var position = StartPosition.newBuilder();
         switch (start) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// the settlements travel with the next one. That take does not wait, because it would delay their confirmation.
 final class WorkSession implements AutoCloseable {
     private static final long WAIT_MILLIS = 30_000;
-    /// Beyond this the stream leaves further updates in the network.
+    /// The stream stops reading updates once this many bytes are queued.
     private static final int GATHERED_BYTES_MAX = 256 << 10;
     private static final int UPDATE_BYTES = 64;
 
@@ -42,7 +42,7 @@ final class WorkSession implements AutoCloseable {
 
     /// Updates that are settled together.
     ///
-    /// @param lastId of the last one
+    /// @param lastId the id of the last update
     private record Round(Receipts receipts, long lastId) {}
 
     WorkSession(WorkerCalls shared, WorkStream stream, String queue, int bytesMax, HeldJobs held) {
@@ -114,7 +114,7 @@ final class WorkSession implements AutoCloseable {
     /// Starts the calls that are possible now.
     void advance() {
         var round = settling || gathered.isEmpty() ? Optional.<Round>empty() : Optional.of(nextRound());
-        // A take that began between two rounds would keep all later ones apart from their takes.
+        // Start no take during a settlement. It would keep all later settlements from sharing a call with a take.
         var takes = taking == null
                 && abandoned.isDone()
                 && !settling

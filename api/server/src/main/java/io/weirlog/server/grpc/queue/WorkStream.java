@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The conversation of one Work stream with its client; [WorkSession] settles and takes. Everything happens on one
-/// sequential executor.
+/// Handles the protocol of one Work stream; [WorkSession] settles and takes jobs. All work runs on one sequential
+/// executor.
 ///
 /// | From | Event | To |
 /// |---|---|---|
@@ -199,7 +199,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         return hasRoom;
     }
 
-    /// Returns false if there is no memory to read the ranges. All waiting streams may get theirs at the same time.
+    /// Reserves memory to read the ranges, or returns false. All waiting streams may receive leases at the same time.
     boolean reserve(List<LeasedRange> ranges) {
         var hasRoom = reserved.haveRoom();
         if (hasRoom && !ranges.isEmpty()) {

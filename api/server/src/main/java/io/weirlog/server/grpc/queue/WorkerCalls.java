@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 
 /// What the calls of all workers share.
 ///
-/// @param unread bounds what clients were sent and have not read
+/// @param unread limits the memory of responses that clients have not read
 /// @param executor runs what may block
 record WorkerCalls(
         TopicLookup topics,
