@@ -5,11 +5,11 @@ import java.util.List;
 /// The records and replies that an event produced. The machine has already applied the records, so the runtime must
 /// guarantee three things:
 ///
-/// - The records are appended in the order of the decisions. Those of one part are in one batch: they are there all or
-///   none. Parts may be in different batches, of which the later may be lost.
-/// - A reply is given once all that the machine was loaded from and has put out so far is committed in the leader epoch
-///   that it was loaded in, and by a leader that is sure to be one ([#needsConfirmation]).
-/// - If an append fails, or its outcome is unknown, the machine is given up, and another one is loaded from the log.
+/// - Records are appended in the order of the decisions. Each part goes into one batch, so it is atomic. Parts may be
+///   in different batches, and the later ones may be lost.
+/// - A reply is sent once all records that the machine has loaded or produced are committed in the leader epoch in
+///   which it was loaded, and the leadership is certain ([#needsConfirmation]). `Basis` lists the exceptions.
+/// - If an append fails, or its outcome is unknown, the machine is discarded and a new one is loaded from the log.
 ///
 /// @param <R> the type of the replies
 /// @param parts the records, in non-empty groups that are each appended atomically

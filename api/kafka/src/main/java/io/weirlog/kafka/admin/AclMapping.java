@@ -41,9 +41,9 @@ public final class AclMapping {
                         rule.allow() ? AclPermissionType.ALLOW : AclPermissionType.DENY));
     }
 
-    /// Returns the rule as the contract has it. The service validates it.
+    /// Converts a binding to the rule of the gRPC API. The service validates it.
     ///
-    /// @throws org.apache.kafka.common.errors.ApiException if there can be no such rule here
+    /// @throws org.apache.kafka.common.errors.ApiException if Weirlog cannot represent the binding
     public static AclRule rule(AclBinding binding) {
         var pattern = binding.pattern();
         var entry = binding.entry();

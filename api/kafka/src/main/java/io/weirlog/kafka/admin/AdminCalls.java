@@ -46,13 +46,13 @@ final class AdminCalls {
     private static final int CONCURRENT_MAX = 32;
     /// Bounds the answer, which is larger than the request.
     private static final int ITEMS_MAX = 10_000;
-    /// The service takes no more in one call.
+    /// The maximum number of partitions that the service accepts in one call.
     private static final int PARTITIONS_MAX = 1_000;
 
     private final Channel services;
     private final Deadline deadline;
 
-    /// Waits for the archive leave half of the time to the changes themselves.
+    /// Ends waits for the archive after half of the timeout, which leaves the other half for the changes.
     private final Deadline archiveDeadline;
 
     private volatile boolean hasFailedUpload;
@@ -71,7 +71,7 @@ final class AdminCalls {
                 broker.entries().servicesFor(context.client()), Deadline.after(waitMillis, TimeUnit.MILLISECONDS));
     }
 
-    /// Blocks until there is an answer.
+    /// Calls the admin service and blocks until it answers.
     ///
     /// @throws ApiException if the service refuses
     <A> A ask(Function<AdminServiceBlockingStub, A> call) {
@@ -80,13 +80,13 @@ final class AdminCalls {
                 .withDeadline(deadline)));
     }
 
-    /// The same for brokers and their disks.
+    /// Like `ask`, but calls the service for brokers and their disks.
     <A> A askCluster(Function<ClusterServiceBlockingStub, A> call) {
         return translated(
                 () -> call.apply(ClusterServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
     }
 
-    /// The same for users, rights and quotas.
+    /// Like `ask`, but calls the service for users, permissions and quotas.
     <A> A askAccess(Function<AccessServiceBlockingStub, A> call) {
         return translated(
                 () -> call.apply(AccessServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
@@ -98,14 +98,14 @@ final class AdminCalls {
                 .alterSettings(request));
     }
 
-    /// The same for the metadata quorum.
+    /// Like `ask`, but calls the service for the metadata quorum.
     <A> A askQuorum(Function<QuorumServiceBlockingStub, A> call) {
         return translated(
                 () -> call.apply(QuorumServiceGrpc.newBlockingStub(services).withDeadline(deadline)));
     }
 
-    /// Deletes a topic. The common limit of waits applies only once an upload has failed, because it would drop records
-    /// that a working store takes.
+    /// Deletes a topic. `archiveDeadline` applies only after an upload has failed, because it would otherwise drop
+    /// records that a healthy store could still accept.
     void deleteTopic(DeleteTopicRequest.Builder request) {
         if (hasFailedUpload) {
             ask(service -> service.deleteTopic(request.build()));
@@ -133,7 +133,8 @@ final class AdminCalls {
 
     /// Handles each item of a request by itself, several at the same time.
     ///
-    /// @param name what the item is about; two items with the same name contradict each other and are refused
+    /// @param name returns the resource that an item names; two items with the same name contradict each other and are
+    ///     refused
     /// @param work may block
     /// @param refused makes the answer for an item that fails
     /// @return the answers in the order of the items, in a modifiable list

@@ -79,7 +79,7 @@ public final class AlterPartitionReassignmentsHandler
         response.setErrorCode(error.error().code()).setErrorMessage(error.message());
     }
 
-    /// Finds mistakes that the service does not know, or for which it would refuse the whole batch.
+    /// Finds errors that the service does not check, or for which it would refuse the whole batch.
     private Optional<ApiError> mistake(String topic, ReassignablePartition wanted, boolean mayResize) {
         var replicas = wanted.replicas();
         if (replicas == null) {

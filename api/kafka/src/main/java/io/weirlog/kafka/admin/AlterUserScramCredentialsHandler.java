@@ -62,8 +62,8 @@ public final class AlterUserScramCredentialsHandler
         return handle(request, context);
     }
 
-    /// Whether a client that has logged in by password sets only its own. That always replaces all mechanisms, so a
-    /// client with the right adds one in the ordinary way.
+    /// Returns whether to treat the request as a password-authenticated client changing its own password. That always
+    /// replaces all mechanisms, so a client with `ALTER` permission that only adds one takes the ordinary path.
     private boolean isSelfService(AlterUserScramCredentialsRequestData request, RequestAuthorizer authorizer) {
         var image = topics.image();
         if (!(authorizer.isOn()

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Creates missing topics when clients look them up to use them (`auto.create.topics.enable`).
 final class AutoTopicCreation {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
-    /// After this time the client hears that the topic does not exist, and asks again.
+    /// After this time the response reports an unknown topic, and the client retries.
     private static final int WAIT_MILLIS_MAX = 10_000;
     private static final Duration QUIET = Duration.ofMinutes(1);
 

@@ -48,7 +48,7 @@ final class BrokerConfigChanges {
         try {
             send(calls, request.setValidateOnly(validateOnly));
         } catch (InvalidConfigurationException e) {
-            // Kafka answers so for the configs of brokers.
+            // Kafka reports invalid broker configs as `INVALID_REQUEST`.
             throw new InvalidRequestException(e.getMessage(), e);
         }
         if (!validateOnly) {

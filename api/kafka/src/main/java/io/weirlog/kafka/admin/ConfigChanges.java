@@ -87,8 +87,8 @@ final class ConfigChanges {
         return new AlterableConfig().setName(name).setConfigOperation(operation.id());
     }
 
-    /// The stored configs of a topic. Empty if the topic does not exist: the service reports that. An earlier
-    /// change, made through another broker, may not have come here yet: it would be undone.
+    /// The stored configs of a topic. Empty if the topic does not exist: the service reports that. Waits for the latest
+    /// metadata first, or a recent change made through another broker could be undone.
     private Map<String, String> explicit(String topic) {
         topics.newest().join();
         return topics.image().topic(topic).map(TopicImage::configs).orElseGet(Map::of);

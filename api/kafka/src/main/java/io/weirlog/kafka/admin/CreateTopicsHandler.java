@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates topics. Each topic of a request succeeds or fails by itself.
 public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
-    /// Leaves a number to the broker.
+    /// Requests the broker's default partition count or replication factor.
     private static final int BROKER_DEFAULT = -1;
 
     private static final int UNKNOWN = -1;

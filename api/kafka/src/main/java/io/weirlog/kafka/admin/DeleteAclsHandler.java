@@ -61,7 +61,7 @@ public final class DeleteAclsHandler extends BrokerHandler<DeleteAclsRequestData
     private List<DeleteAclsFilterResult> delete(AdminCalls calls, List<AclBindingFilter> filters) {
         var firstFilters = firstFilters(filters);
         var found = List.copyOf(firstFilters.keySet());
-        // Several filters share a change only if it is a single one: then a refusal has deleted nothing.
+        // Filters are combined only if their rules fit into one metadata change, so that a refusal has deleted nothing.
         if (filters.size() > 1 && found.size() > MetadataLimits.RULES_PER_COMMAND_MAX) {
             return AdminCalls.inHalves(filters, half -> delete(calls, half));
         }

@@ -76,7 +76,7 @@ public final class DeleteRecordsHandler extends BrokerHandler<DeleteRecordsReque
             var entry = new DeleteRecordsTopicResult().setName(topic.name());
             for (var partition : topic.partitions()) {
                 var result = results.next();
-                // Kafka's brokers take a negative offset for one out of range, not for a malformed request.
+                // Kafka's brokers report a negative offset as out of range, not as a malformed request.
                 var error = result.error() == Errors.INVALID_REQUEST && partition.offset() < ALL
                         ? Errors.OFFSET_OUT_OF_RANGE
                         : result.error();

@@ -24,7 +24,7 @@ final class KafkaLoggers {
                 : ConfigKeys.LOGGER_PREFIX + logger;
     }
 
-    /// No event is more severe than an error.
+    /// Maps `FATAL` to off, because Weirlog logs nothing more severe than an error.
     static String level(String kafkaLevel) {
         return kafkaLevel.equals("FATAL") ? "off" : kafkaLevel.toLowerCase(Locale.ROOT);
     }

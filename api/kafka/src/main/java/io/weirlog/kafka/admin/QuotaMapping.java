@@ -29,8 +29,8 @@ public final class QuotaMapping {
 
     private QuotaMapping() {}
 
-    /// @param key of the contract
-    /// @param factor from Kafka's unit to that of the contract
+    /// @param key the name in the gRPC API
+    /// @param factor converts Kafka's unit to that of the gRPC API
     private record Limit(String kafka, String key, double factor) {}
 
     private static Limit limit(QuotaKey key) {
@@ -54,12 +54,12 @@ public final class QuotaMapping {
                                 .toList()));
     }
 
-    /// Returns the contract's name for one of Kafka's keys.
+    /// Returns the gRPC API's name for one of Kafka's keys.
     public static String key(String kafka) {
         return limit(kafka).key();
     }
 
-    /// A limit in the contract's unit.
+    /// Converts a limit to the unit of the gRPC API.
     public static double value(String kafka, double value) {
         if (!(value > 0) || Double.isInfinite(value)) {
             throw Errors.INVALID_REQUEST.exception(kafka + ": a quota is a number above 0");
@@ -75,7 +75,7 @@ public final class QuotaMapping {
         return limits;
     }
 
-    /// In Kafka's map a default is null.
+    /// Converts an entity to Kafka's map, in which null stands for the default.
     static Map<String, @Nullable String> entity(QuotaEntity entity) {
         var parts = new HashMap<String, @Nullable String>();
         entity.user().ifPresent(name -> parts.put(ClientQuotaEntity.USER, text(name)));

@@ -19,18 +19,19 @@ import java.util.function.Function;
 /// One login in progress. It takes the client's messages and returns the broker's.
 @FunctionalInterface
 public interface SaslExchange {
-    /// @param message of the client, of any content
-    /// @throws MalformedLoginException if the mechanism has no such message
+    /// @param message the client's message, not yet validated
+    /// @throws MalformedLoginException if the message is not valid for the mechanism
     Step answer(byte[] message) throws LoginRefused;
 
-    /// @param message for the client
-    /// @param proof there once the client has proved who it is
+    /// @param message the reply to the client
+    /// @param proof present once the client is authenticated
     record Step(ByteString message, Optional<Proof> proof) {}
 
-    /// Why a client is known.
+    /// A successful login, with the means to check that its credential is still valid.
     ///
-    /// @param basis finds its password or token in the metadata: the proof holds for as long as that is the same
-    /// @param replaced whether a token from the node's own files, which the metadata do not know, has ended
+    /// @param basis looks up the password or token in the metadata; the login stays valid while the result is unchanged
+    /// @param replaced reports whether a token from the node's own files, which is not in the metadata, has been
+    ///     replaced
     record Proof(Login login, Function<AccessImage, Optional<?>> basis, BooleanSupplier replaced) {
         private Proof(Login login, Function<AccessImage, Optional<?>> basis) {
             this(login, basis, () -> false);
@@ -88,7 +89,7 @@ public interface SaslExchange {
         };
     }
 
-    /// A client sent something that its mechanism does not have.
+    /// Thrown when a client's message violates its SASL mechanism.
     final class MalformedLoginException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -16,7 +16,7 @@ public enum SaslMechanism {
     private final String wireName;
     private final boolean needsTls;
 
-    /// @param needsTls whether it shows a password to everybody on the network
+    /// @param needsTls whether the mechanism sends the password in clear text
     SaslMechanism(String wireName, boolean needsTls) {
         this.wireName = wireName;
         this.needsTls = needsTls;

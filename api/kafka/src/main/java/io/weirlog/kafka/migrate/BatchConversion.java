@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Converts Kafka's batches to Weirlog's. The records stay packed as they are, unless some have to be left out or
+/// Converts Kafka's batches to Weirlog's. The records stay compressed as they are, unless some have to be left out or
 /// the batch is of a format that Weirlog does not keep.
 final class BatchConversion {
     /// The number of offsets that a batch takes has to fit an i32.
@@ -38,7 +38,8 @@ final class BatchConversion {
         if (RecordBatch.of(batch).recordCount() == 0) {
             return Optional.empty();
         }
-        // Its transaction is decided, and its producer's sequence does not go on here.
+        // Clear the transactional flag and the producer: the transaction is decided, and the sequence does not continue
+        // in Weirlog.
         var attributes = RecordBatch.of(batch).attributes() & ~BatchFormat.TRANSACTIONAL_BIT;
         batch.putShort(BatchFormat.ATTRIBUTES_AT, (short) attributes);
         RecordBatch.stampLeaderEpoch(batch, 0, BatchFormat.NO_LEADER_EPOCH);
@@ -83,14 +84,14 @@ final class BatchConversion {
         }
     }
 
-    /// Gives a batch the offsets behind its own as well, up to `end` or as many as it can take.
+    /// Extends the batch's offset range up to `end`, or as far as one batch allows.
     static void extend(ByteBuffer batch, long end) {
         var offsets = Math.min(end - RecordBatch.of(batch).baseOffset(), OFFSETS_MAX);
         batch.putInt(BatchFormat.LAST_OFFSET_DELTA_AT, (int) (offsets - 1));
         RecordBatch.stampCrc(batch, 0);
     }
 
-    /// A batch without records, which takes the offsets up to `end`, or as many as one can take.
+    /// Returns an empty batch that covers the offsets from `base` up to `end`, or as many as one batch allows.
     static ByteBuffer gap(long base, long end) {
         var batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES)
                 .putLong(BatchFormat.BASE_OFFSET_AT, base)

@@ -18,10 +18,10 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Fetches the batches of one partition as they lie in its log. Kafka's consumer would unpack them. For one
-/// thread; only [#close] may come from another.
+/// Fetches the raw batches of one partition, which Kafka's consumer would decode. Not thread-safe, except that another
+/// thread may call [#close].
 final class BatchFetcher implements AutoCloseable {
-    /// The last one that names topics by name.
+    /// The last Fetch version that identifies topics by name.
     private static final short VERSION_MAX = 12;
 
     private static final int BYTES_MAX = 4 << 20;
@@ -35,9 +35,9 @@ final class BatchFetcher implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private @Nullable Node leader;
 
-    /// Knows who leads a partition.
+    /// Looks up the leader of a partition.
     interface Leaders {
-        /// @throws SourceException if nobody can be asked
+        /// @throws SourceException if the lookup fails
         Optional<Node> of(TopicPartition partition);
     }
 
@@ -50,7 +50,7 @@ final class BatchFetcher implements AutoCloseable {
     /// Reads batches from an offset on, up to the last stable offset; none if the offset is the end. Repeats requests
     /// that fail with a transient error.
     ///
-    /// @return without an error, or with that of an offset that the partition does not have
+    /// @return the partition's data, with the error `NONE` or `OFFSET_OUT_OF_RANGE`
     PartitionData fetch(long offset) throws InterruptedException {
         var deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
         while (true) {

@@ -23,7 +23,7 @@ final class BrokerRequests implements AutoCloseable {
     private final NetworkClient network;
     private final int timeoutMillis;
 
-    /// @param subject begins the lines of the client's log
+    /// @param subject the prefix of the client's log lines
     BrokerRequests(AdminClientConfig config, String subject) {
         this.timeoutMillis = config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
         this.network = ClientUtils.createNetworkClient(

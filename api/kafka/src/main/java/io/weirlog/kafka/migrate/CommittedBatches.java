@@ -29,8 +29,8 @@ final class CommittedBatches {
 
     /// @param from the offset that was asked for: the first batch may begin before it
     /// @param fetched batches up to the last stable offset
-    /// @param aborted all aborted transactions that have something in them
-    /// @return batches that continue each other, the first from `from` on; empty only if nothing was fetched
+    /// @param aborted all aborted transactions that have records in `fetched`
+    /// @return contiguous batches that start at `from`; empty only if nothing was fetched
     static List<ByteBuffer> of(
             long from, Iterable<? extends MutableRecordBatch> fetched, List<AbortedTransaction> aborted) {
         var made = new CommittedBatches(from);
@@ -67,7 +67,7 @@ final class CommittedBatches {
         end = RecordBatch.of(batch).nextOffset();
     }
 
-    /// Gives the free offsets before `offset` to the last batch, and to others without records if it cannot take them.
+    /// Fills the gap before `offset` by extending the last batch, and adds empty batches for any remainder.
     private void closeTo(long offset) {
         if (end < offset && !batches.isEmpty()) {
             BatchConversion.extend(batches.getLast(), offset);

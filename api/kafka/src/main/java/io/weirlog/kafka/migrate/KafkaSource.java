@@ -57,7 +57,7 @@ public final class KafkaSource implements AutoCloseable {
         this.admin = admin;
     }
 
-    /// @param properties those of Kafka's clients, with `bootstrap.servers`
+    /// @param properties Kafka client properties, including `bootstrap.servers`
     /// @throws SourceException if they cannot be used; nothing is connected yet
     public static KafkaSource open(Map<String, String> properties) {
         var all = new HashMap<String, Object>();
@@ -80,7 +80,7 @@ public final class KafkaSource implements AutoCloseable {
         }
     }
 
-    /// The topics that are wanted, by name; those of Kafka itself are never among them.
+    /// Returns the matching topics, sorted by name. Kafka's internal topics are always excluded.
     public List<SourceTopic> topics(Predicate<String> wanted) {
         var names = get("its topics cannot be listed", admin.listTopics().listings()).stream()
                 .filter(topic -> !topic.isInternal())
@@ -114,13 +114,13 @@ public final class KafkaSource implements AutoCloseable {
         return topics;
     }
 
-    /// What the partitions of a topic have at the moment, by partition.
+    /// Returns the current offset range of each partition of a topic.
     public SortedMap<Integer, SourceRange> ranges(SourceTopic topic) {
         var partitions = new ArrayList<TopicPartition>();
         for (var partition = 0; partition < topic.partitions(); partition++) {
             partitions.add(new TopicPartition(topic.name(), partition));
         }
-        // In this order: what is written meanwhile must not make a partition's end lie before its stable one.
+        // Query in this order, so that concurrent writes cannot put the last stable offset beyond the end offset.
         var starts = offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
         var stable = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
         var ends = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
@@ -149,7 +149,7 @@ public final class KafkaSource implements AutoCloseable {
 
     /// The groups that have committed something, by name.
     public List<SourceGroup> groups() {
-        // A broker that does not answer has groups too: without them, their topics must not be opened.
+        // Fail if any broker does not answer: topics must not be opened while the offsets of its groups are missing.
         var listed = get("its groups cannot be listed", admin.listGroups().all()).stream()
                 .filter(group -> group.type().filter(GroupType.SHARE::equals).isEmpty())
                 .collect(Collectors.toMap(GroupListing::groupId, Function.identity(), (one, _) -> one, TreeMap::new));

@@ -21,7 +21,7 @@ public record SourceAccess(
     /// One ACL or one limit. It has a counterpart, a problem, or both.
     ///
     /// @param text in Kafka's terms
-    /// @param counterpart the same in Weirlog's contract; empty if there can be none
+    /// @param counterpart the equivalent in Weirlog's gRPC API; empty if there is none
     /// @param problem why it must not be moved; empty if it may
     public record Entry<T>(String text, Optional<T> counterpart, Optional<String> problem) {
         static <T> Entry<T> impossible(String text, String problem) {

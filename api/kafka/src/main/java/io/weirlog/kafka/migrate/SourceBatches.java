@@ -6,16 +6,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// The committed records of one partition as batches of Weirlog's log, at their offsets. Records stay packed as their
-/// producer packed them.
+/// The committed records of one partition as batches of Weirlog's log, at their offsets. Records stay compressed as
+/// their producer compressed them.
 public final class SourceBatches implements AutoCloseable {
     private final TopicPartition partition;
     private final BatchFetcher fetcher;
 
-    /// What a look at the partition has found.
+    /// The result of one read.
     public sealed interface Found {
-        /// Batches that continue each other, the first from the offset that was asked for on. Offsets that belong to no
-        /// record, or to an aborted one, are parts of them. Empty: nothing more is decided yet.
+        /// Contiguous batches that start at the requested offset. Their ranges also cover the offsets of missing and
+        /// aborted records. The list is empty if no further records are stable yet.
         record Batches(List<ByteBuffer> batches) implements Found {}
 
         /// The records at that offset are gone: the partition begins later, or ends earlier.
@@ -27,7 +27,7 @@ public final class SourceBatches implements AutoCloseable {
         this.fetcher = fetcher;
     }
 
-    /// A batch without records, which takes the offsets from `base` up to `end`, or as many as one can take.
+    /// Returns an empty batch that covers the offsets from `base` up to `end`, or as many as one batch allows.
     public static ByteBuffer gap(long base, long end) {
         return BatchConversion.gap(base, end);
     }
@@ -46,7 +46,7 @@ public final class SourceBatches implements AutoCloseable {
             return new Found.Batches(
                     CommittedBatches.of(from, records.batches(), aborted == null ? List.of() : aborted));
         } catch (RuntimeException e) {
-            // How Kafka's classes report damage.
+            // Kafka's classes report corrupt data with unchecked exceptions.
             throw SourceException.of("the log of " + partition + " is damaged near offset " + from, e);
         }
     }

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 
-/// Puts a topic's configs into Weirlog's words. What counts is the value in effect: one that a topic has from its
-/// brokers' configuration must not change with the cluster. Built-in defaults are carried too, for a node may have
-/// others for new topics.
+/// Translates a topic's configs for Weirlog. It carries over the effective values, so that a value inherited from
+/// Kafka's broker config survives the migration. That includes built-in defaults, because a Weirlog node may have
+/// different defaults for new topics.
 ///
 /// @param changes a sentence for each value that was replaced by the nearest one that Weirlog has, by name
 record SourceConfigs(Map<String, String> carried, List<String> leftOut, Map<String, String> changes) {
@@ -62,7 +62,8 @@ record SourceConfigs(Map<String, String> carried, List<String> leftOut, Map<Stri
         return new SourceConfigs(carried, leftOut, changes);
     }
 
-    /// Text that is no number stays as it is, and the broker refuses it by name.
+    /// Returns the nearest supported value. A malformed number is left unchanged, so the broker rejects it and names
+    /// the config.
     private static String nearest(TopicConfigType type, String value) {
         if (type instanceof TopicConfigType.Whole(var min, var max)
                 && WHOLE.matcher(value).matches()) {

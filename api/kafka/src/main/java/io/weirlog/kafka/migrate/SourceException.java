@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/// The Kafka cluster did not do what was asked of it. The message says what, and why.
+/// Thrown when an operation on the source Kafka cluster fails. The message names the operation and the cause.
 public final class SourceException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

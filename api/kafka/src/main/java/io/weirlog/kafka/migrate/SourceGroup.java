@@ -11,9 +11,9 @@ public record SourceGroup(String name, boolean active, Map<String, Map<Integer, 
         offsets = Map.copyOf(offsets);
     }
 
-    /// Where the group goes on in a partition.
+    /// The position at which the group resumes reading a partition.
     ///
     /// @param offset as it was committed: Kafka also stores negative ones, and those beyond the partition's end
-    /// @param note what was committed with the offset; empty for nothing
+    /// @param note the offset's metadata string; may be empty
     public record Position(long offset, String note) {}
 }

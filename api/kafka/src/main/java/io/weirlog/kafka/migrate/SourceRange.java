@@ -1,6 +1,6 @@
 package io.weirlog.kafka.migrate;
 
-/// What a partition has.
+/// The offset range of a source partition.
 ///
 /// @param start the first offset
 /// @param stableEnd where the first open transaction begins, or `end`

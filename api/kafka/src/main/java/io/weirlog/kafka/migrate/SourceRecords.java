@@ -14,8 +14,8 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/// The committed records of one partition, as Kafka's own consumer gives them: what a copy is compared with must not
-/// have gone through the code that made the copy. For one thread.
+/// Reads the committed records of one partition with Kafka's own consumer, so that the verification of a copy is
+/// independent of the code that made it. Not thread-safe.
 public final class SourceRecords implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -52,7 +52,7 @@ public final class SourceRecords implements AutoCloseable {
                 }
             }
         } catch (OffsetOutOfRangeException gone) {
-            // Its retention was faster: it begins later now.
+            // Retention has deleted these records meanwhile, so continue at the new log start.
             consumer.seekToBeginning(List.of(partition));
             return next();
         } catch (KafkaException e) {

@@ -6,8 +6,8 @@ import java.util.Map;
 
 /// A topic of a Kafka cluster.
 ///
-/// @param id tells it from another one of that name; the same for all topics of a Kafka that has no ids
-/// @param configs all that Weirlog has, with the values in effect
+/// @param id distinguishes it from other topics of the same name; identical for all topics if Kafka has no topic ids
+/// @param configs the effective values of all configs that Weirlog supports
 /// @param leftOut configs of the topic that Weirlog does not have, as `name=value`
 /// @param changes a sentence for each config whose value in `configs` is not that in Kafka, by name
 public record SourceTopic(
@@ -31,7 +31,7 @@ public record SourceTopic(
         return TopicConfigs.effective(configs).longValue(TopicConfigs.MAX_MESSAGE_BYTES);
     }
 
-    /// Whether records go once a later one has their key.
+    /// Returns whether the cleanup policy includes compaction.
     public boolean isCompacted() {
         return TopicConfigs.effective(configs).list(TopicConfigs.CLEANUP_POLICY).contains("compact");
     }

@@ -112,8 +112,8 @@ final class FrameReader {
         return new FrameMemory(usual, () -> arrived.isEmpty() ? gathering : null);
     }
 
-    /// @param bytes taken over
-    // Two buffers are equal if their bytes are.
+    /// @param bytes the reader takes ownership of this buffer
+    // Compares by identity, because `equals` compares the contents of buffers.
     @SuppressWarnings("ReferenceEquality")
     void add(ByteBuf bytes) {
         if (bytes == gathering) {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /// The configs of a share group, with Kafka's names and defaults. A value that was set is stored in the queue's
-/// `share_configs`. If the queue has a setting with the same meaning, that is changed too, and is the one that counts.
+/// `share_configs`. If the queue has a setting with the same meaning, that is changed too, and takes precedence.
 enum GroupConfigKey {
     OFFSET_RESET(
             "share.auto.offset.reset",
@@ -124,7 +124,7 @@ enum GroupConfigKey {
         return Integer.parseInt(value(settings));
     }
 
-    /// A gRPC client can store any text.
+    /// Falls back to the default if the stored value is missing or invalid, since a gRPC client can store any text.
     private String storedOrDefault(QueueSettings settings) {
         try {
             return stored(settings).isEmpty() ? defaultValue : validate(stored(settings));

@@ -42,7 +42,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /// A client acknowledges an acquired offset that the answer lacks as a gap, and rejects a damaged batch. Both would
 /// lose records. So an offset is reported as acquired only after its batch was read and validated.
 final class LeasedBatches implements AutoCloseable {
-    /// More is sent from the file, unless most of it is not leased.
+    /// Larger reads are sent from the file instead of being copied, unless most of their bytes are not leased.
     private static final int COPIED_BYTES_MAX = 16 * 1024;
 
     private static final int READ_BYTES_MAX = 1 << 20;

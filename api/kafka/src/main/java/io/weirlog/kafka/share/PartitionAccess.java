@@ -38,7 +38,7 @@ final class PartitionAccess {
                 : denial;
     }
 
-    /// @param partition one without an error
+    /// @param partition a partition for which `error` returned `NONE`
     static TopicPartition id(SharePartition partition) {
         return new TopicPartition(ClusterView.id(partition.topic()), partition.number());
     }

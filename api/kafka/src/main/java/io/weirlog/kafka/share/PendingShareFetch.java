@@ -29,7 +29,7 @@ final class PendingShareFetch {
     private static final long TURN_SECONDS_MAX = 5;
     private static final long FAILURE_PAUSE_MILLIS = 500;
 
-    /// More would keep the network's thread from its other connections.
+    /// The most bytes to read on the network thread. More would delay its other connections.
     private static final int IN_PLACE_BYTES_MAX = 64 * 1024;
 
     private static final int IN_PLACE_RANGES_MAX = 16;
@@ -69,7 +69,8 @@ final class PendingShareFetch {
         return context.hurry().copy().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
     }
 
-    /// The turn comes before the leases, whose time would run during the wait. The bytes are charged afterwards.
+    /// Waits for the read quota before taking leases, which would otherwise run down during the wait. The bytes are
+    /// charged afterwards.
     CompletableFuture<Void> run(QueueRequest.Wish wish) {
         var turn = new ReadTurns(broker.throttle(), context.client()).take(1);
         if (turn.isGranted()) {
@@ -130,7 +131,8 @@ final class PendingShareFetch {
                 && context.authorizer().permits(Operation.READ, ResourceType.GROUP, session.group());
     }
 
-    /// A few recent records are in memory. With several disks, one that hangs must not stop the network's thread.
+    /// Chooses the thread that reads. Small reads of recent records come from memory, so they use the network thread.
+    /// With several disks they do not, because one hanging disk must not block that thread.
     private Executor reader(List<LeasedRange> ranges) {
         var isQuick = ranges.isEmpty() || (dependencies.oneDisk() && ranges.size() <= IN_PLACE_RANGES_MAX);
         long bytes = 0;

@@ -62,7 +62,7 @@ record QueueView(Kind kind, QueueSettings settings, Set<String> topics, Set<Topi
         return kind == Kind.SHARE_GROUP || kind == Kind.QUEUE;
     }
 
-    /// The dead topic counts: the queue reads it after a kick.
+    /// Returns whether the queue reads the topic. That includes the dead topic, which it reads after a kick.
     boolean reads(String topic) {
         return topics.contains(topic) || settings.getDeadTopic().equals(topic);
     }

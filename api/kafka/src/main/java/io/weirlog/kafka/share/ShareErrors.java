@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class ShareErrors {
     private ShareErrors() {}
 
-    /// Other exceptions than refusals are bugs, and are thrown on.
+    /// Maps a refusal to Kafka's error. Other exceptions are bugs, and are rethrown.
     static ApiException of(Throwable failure) {
         var cause = Futures.cause(failure);
         if (!(cause instanceof ProblemException refusal)) {

@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ShareGroups {
     private static final long LEADER_CHECK_MILLIS = 500;
 
-    /// Members may take this part of `coordinator.memory.bytes` in addition, and so may sessions.
+    /// Members and sessions each get `coordinator.memory.bytes` divided by this number, on top of that budget.
     private static final int MEMORY_DIVISOR = 8;
 
     private final ServedBroker broker;
@@ -102,7 +102,8 @@ public final class ShareGroups {
         return view;
     }
 
-    /// Workers count too: those of other protocols are no members, and a new coordinator does not know the members yet.
+    /// Workers also make a group non-empty: those of other protocols are not members, and a new coordinator does not
+    /// know the members yet.
     GroupState state(String group, boolean hasWorkers) {
         return hasWorkers || !members.of(group).isEmpty() ? GroupState.STABLE : GroupState.EMPTY;
     }

@@ -26,7 +26,7 @@ final class ShareMembers {
     private final Map<String, Map<String, Member>> groups = new HashMap<>();
     private long sweptMillis;
 
-    /// What a member says about itself.
+    /// The identity and subscription of a member.
     record Profile(String user, String clientId, String host, Optional<String> rack, List<String> topics) {}
 
     /// @param epoch rises by one with each new assignment

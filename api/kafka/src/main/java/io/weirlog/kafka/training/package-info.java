@@ -1,4 +1,4 @@
-/// The load of Kafka's clients in the run that prepares a build for fast starts.
+/// Generates load with Kafka's clients for the training run that prepares a build for fast starts.
 @NullMarked
 package io.weirlog.kafka.training;
 
