@@ -209,7 +209,10 @@ final class SearchCalls {
             var timestamp = ProtoTimes.timestamp(time);
             var since = StartPosition.newBuilder().setTimestamp(timestamp).build();
             // A partition with no record at or after that time starts at its end.
-            ends.positions.putAll(listed(scope, partitions, since).positions);
+            var found = listed(scope, partitions, since);
+            ends.positions.putAll(found.positions);
+            ends.problems.putAll(found.problems);
+            ends.positions.keySet().removeAll(ends.problems.keySet());
             return ends;
         } catch (DateTimeParseException e) {
             throw HttpRefusal.of(

@@ -13,6 +13,7 @@ import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.LoneBroker;
@@ -20,6 +21,7 @@ import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.grpc.coordinator.CoordinatorCall;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
 import io.weirlog.server.grpc.group.GroupRpcs;
+import io.weirlog.server.grpc.group.LogEnds;
 import io.weirlog.server.grpc.group.OffsetResets;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.NodeIdentity;
@@ -223,6 +225,28 @@ class RepeatedRequestsTest {
         var delete = DeleteGroupRequest.newBuilder().setGroupId(GROUP).build();
         callAndLoseTheAnswer(GroupRpcs.DELETE_GROUP, delete);
         assertRefused(ErrorReason.ERROR_REASON_UNKNOWN_GROUP, GroupRpcs.DELETE_GROUP, delete);
+    }
+
+    @Test
+    void aResetWhoseSearchByTimeFailsSkipsNothing() throws Exception {
+        call(GroupRpcs.COMMIT_OFFSETS, commit(1));
+        var problem = ServerProblems.overloaded("searches");
+        LogEnds failing = request -> ends(request)
+                .thenApply(listed -> List.of(
+                        listed.get(0),
+                        listed.get(1),
+                        ListedOffset.newBuilder().setProblem(problem).build()));
+        var resets = new OffsetResets(broker.topics(), calls, failing, InstantSource.system());
+        var request = SetOffsetsRequest.newBuilder().setGroupId(GROUP);
+        request.addOffsetsBuilder()
+                .setTopic(TOPIC)
+                .setPartition(0)
+                .getAgeBuilder()
+                .setSeconds(60);
+
+        assertEquals(
+                problem,
+                resets.set(request.build(), WAIT_MILLIS).get().getResults(0).getProblem());
     }
 
     private <M, A> void assertRefused(

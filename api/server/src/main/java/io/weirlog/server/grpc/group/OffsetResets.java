@@ -155,7 +155,7 @@ public final class OffsetResets {
                 .build();
     }
 
-    /// Returns the timestamp to look up. A reset without one gets a placeholder query whose result is ignored.
+    /// Returns the timestamp to look up. A reset without one gets a placeholder query whose offset is ignored.
     private StartPosition time(OffsetReset reset) {
         var position = StartPosition.newBuilder();
         return switch (reset.getToCase()) {
@@ -178,6 +178,11 @@ public final class OffsetResets {
                 .ifPresent(offset -> one.old = OptionalLong.of(offset.getNextOffset()));
         if (!earliest.hasOffset() || !latest.hasOffset()) {
             one.problem = Optional.of(earliest.hasProblem() ? earliest.getProblem() : latest.getProblem());
+            return;
+        }
+        // A failed search, such as one in an unavailable archive, does not mean that no later record exists.
+        if (atTime.hasProblem()) {
+            one.problem = Optional.of(atTime.getProblem());
             return;
         }
         var start = earliest.getOffset();
