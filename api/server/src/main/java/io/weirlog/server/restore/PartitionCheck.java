@@ -133,12 +133,20 @@ final class PartitionCheck {
         return !draft.rebuilt().isEmpty();
     }
 
-    /// @param passLosses true to include partly damaged objects; false to stop before the first object with a loss
+    /// @param passLosses true to include partly damaged objects; false to stop before the first doubtful object
     List<ArchivedObject> soundObjects(boolean passLosses) {
         return objects.stream()
                 .takeWhile(object -> passLosses || !(isLost(object) || damagedBlocks.containsKey(object)))
+                .takeWhile(object -> passLosses || !isUnconfirmed(object))
                 .filter(object -> !isLost(object))
                 .toList();
+    }
+
+    /// The size of a rebuilt list confirms its objects only if it has no hole. Otherwise they may belong to an earlier
+    /// backup of a compacted topic, and a later attempt would keep their deleted keys.
+    private boolean isUnconfirmed(ArchivedObject object) {
+        return !draft.holes().isEmpty()
+                && draft.rebuilt().stream().anyMatch(part -> part.offsets().overlaps(object.offsets()));
     }
 
     /// Stores the manifest with new pages, and with gaps for the losses.
