@@ -155,10 +155,12 @@ final class FlippedBatches {
         return canHeal(flip, replica.others().stream());
     }
 
-    /// Whether the premise still holds after this broker has lost its logs.
+    /// Whether the premise still holds after this broker has lost its logs. An operator's copy brings its
+    /// damaged batches back, so they count too.
     boolean canDoWithout(SimNode node) {
-        return SimReplica.all(cluster).stream()
-                .flatMap(replica -> leftIn(replica).stream())
+        return Stream.concat(
+                        SimReplica.all(cluster).stream().flatMap(replica -> leftIn(replica).stream()),
+                        cluster.losses.flippedInCopies())
                 .flatMap(stored -> stored.flip().stream())
                 .allMatch(flip ->
                         canHeal(flip, flip.replica().others().stream().filter(other -> other.node() != node)));

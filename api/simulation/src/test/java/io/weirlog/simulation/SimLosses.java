@@ -10,6 +10,7 @@ import io.weirlog.log.fault.LossMode;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.directory.StoredDirectory;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.simulation.FlippedBatches.Stored;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -43,7 +44,7 @@ final class SimLosses implements Activity {
     private record Replica(TopicPartition id, Path folder, Path directory, Offset end) {}
 
     /// @param before the broker's disks just before the loss
-    private record Harmed(SimNode node, Replica replica, FaultyStorage before) {}
+    private record Harmed(SimNode node, Replica replica, FaultyStorage before, List<Stored> flipped) {}
 
     SimLosses(ClusterSim cluster) {
         this.cluster = cluster;
@@ -202,16 +203,14 @@ final class SimLosses implements Activity {
             return Optional.empty();
         }
         var before = snapshot(copy.node());
+        var flipped = cluster.rot.flips.leftIn(
+                new SimReplica(cluster, copy.node(), replica.id(), String.valueOf(directory.getFileName())));
         Optional<String> done = Optional.empty();
         if (kind == Fault.LOST_FOLDER) {
             remove(disk, replica);
             done = Optional.of(directory + " is gone");
         } else if (kind == Fault.SHORT_SEGMENT) {
-            var isSound = cluster.rot
-                    .flips
-                    .leftIn(new SimReplica(cluster, copy.node(), replica.id(), String.valueOf(directory.getFileName())))
-                    .isEmpty();
-            done = !isSound
+            done = !flipped.isEmpty()
                     ? done
                     : new StoredLog(disk, directory).shortenBefore(saved.get().value(), random);
         } else if (replica.end().isBefore(saved.get())) {
@@ -223,7 +222,7 @@ final class SimLosses implements Activity {
             replace(disk, replica, before);
             return Optional.empty();
         }
-        done.ifPresent(_ -> harmed.add(new Harmed(copy.node(), replica, before)));
+        done.ifPresent(_ -> harmed.add(new Harmed(copy.node(), replica, before, flipped)));
         return done;
     }
 
@@ -266,6 +265,11 @@ final class SimLosses implements Activity {
     void look(SimLife life) {
         harmed.removeIf(each -> each.node().number() == life.number()
                 && life.serves(each.replica().id()));
+    }
+
+    /// Returns the damaged batches in the copies that the operator may still restore.
+    Stream<Stored> flippedInCopies() {
+        return harmed.stream().flatMap(each -> each.flipped().stream());
     }
 
     /// Whether a log of this broker is out of service because of its loss.
