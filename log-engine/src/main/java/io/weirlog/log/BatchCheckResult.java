@@ -7,8 +7,8 @@ public sealed interface BatchCheckResult {
     /// The batch may be appended.
     ///
     /// @param offsetCount the number of offsets it takes: one for each record, unless the batch was imported
-    /// @param maxTimestampMillis the largest record timestamp; −1 if there is none. Some encoders put another value in
-    ///     the header. The caller must correct it, because retention and lookups rely on it
+    /// @param maxTimestampMillis the largest record timestamp; −1 if there is none. Some encoders put another value
+    ///     in the header. The caller must correct it, because retention and lookups rely on it
     record Valid(int offsetCount, long maxTimestampMillis) implements BatchCheckResult {}
 
     /// The batch must not be appended.

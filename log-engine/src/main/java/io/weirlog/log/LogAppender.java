@@ -204,8 +204,8 @@ final class LogAppender {
     }
 
     /// If compaction has left a gap, the epoch may have started anywhere in it, so this picks the earliest offset. A
-    /// start that is too early only makes a returning replica fetch some committed records again. One that is too late
-    /// would let it keep uncommitted records.
+    /// start that is too early only makes a returning replica fetch some committed records again. One that is too
+    /// late would let it keep uncommitted records.
     private static Offset startOfEpoch(RecordBatch first, long endBefore) {
         return new Offset(Math.min(first.baseOffset(), endBefore));
     }

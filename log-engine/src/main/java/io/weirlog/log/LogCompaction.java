@@ -82,8 +82,8 @@ public final class LogCompaction {
 
     /// Returns how much of the log is dirty and may be cleaned.
     ///
-    /// @param cleanPointMax the high watermark, below which nothing is ever truncated. Cleaning also stops at the first
-    ///     open transaction (C2)
+    /// @param cleanPointMax the high watermark, below which nothing is ever truncated. Cleaning also stops at the
+    ///     first open transaction (C2)
     public CompactionNeed need(Offset cleanPointMax, long nowMillis) throws IOException {
         state.checkOpen();
         try {

@@ -95,8 +95,8 @@ final class LogProducers {
     }
 
     /// Restores the table at the offset where the log is about to be truncated, and deletes later snapshots. The
-    /// deletion is as durable as the truncation: a crash in between causes a scan, which uses no snapshot beyond its
-    /// start.
+    /// deletion is as durable as the truncation: a crash in between causes a scan, which uses no snapshot beyond
+    /// its start.
     void restoreAt(LogView view, long end) throws IOException {
         snapshots.removeAfter(end);
         table = tableAt(view, end);

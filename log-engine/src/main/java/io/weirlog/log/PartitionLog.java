@@ -130,9 +130,9 @@ public final class PartitionLog implements AutoCloseable {
     /// Starts a leader epoch, which is durable before its first record (R4). Does nothing if the epoch is already the
     /// latest.
     ///
-    /// An incomplete replica may become leader if no better one is left. It already lacks records whose tombstones or
-    /// markers lay beyond its end and were compacted away, so the log first skips past those offsets. Then no follower
-    /// can end at an offset where it is unknown whether it missed those deletes.
+    /// An incomplete replica may become leader if no better one is left. It already lacks records whose tombstones
+    /// or markers lay beyond its end and were compacted away, so the log first skips past those offsets. Then no
+    /// follower can end at an offset where it is unknown whether it missed those deletes.
     public void beginEpoch(LeaderEpoch epoch) throws IOException {
         appender.beginEpoch(epoch);
         compaction.deletes().forgetIfEmpty();
@@ -245,11 +245,11 @@ public final class PartitionLog implements AutoCloseable {
     }
 
     /// Removes every batch with a record at or after the offset, and the epochs that start there or later, even empty
-    /// ones (KAFKA-10706). The truncation is durable on return (L5). Open slices are unaffected. An offset at or before
-    /// the log start empties the log, which then starts there. An offset beyond the log end changes nothing.
+    /// ones (KAFKA-10706). The truncation is durable on return (L5). Open slices are unaffected. An offset at or
+    /// before the log start empties the log, which then starts there. An offset beyond the log end changes nothing.
     ///
-    /// The log is also emptied if it would end before a tombstone or marker that compaction has dropped. Otherwise it
-    /// would lack the deleted records with no trace of their deletion.
+    /// The log is also emptied if it would end before a tombstone or marker that compaction has dropped. Otherwise
+    /// it would lack the deleted records with no trace of their deletion.
     ///
     /// @return the log's new end, before the offset if a batch reached across it
     public Offset truncateTo(Offset offset) throws IOException {
@@ -453,9 +453,10 @@ public final class PartitionLog implements AutoCloseable {
     /// Reads whole batches, starting with the one that holds `from`: at most `maxBytes`, but at least one batch. A read
     /// stays within one segment, so more data may already be available at [LogSlice#nextOffset].
     ///
-    /// @param upTo the exclusive end, a batch boundary such as the high watermark. The slice is empty if `from` is at
-    ///     or beyond it
-    /// @throws CorruptLogException if an expected batch is missing. The code that decodes the slice must check the CRCs
+    /// @param upTo the exclusive end, a batch boundary such as the high watermark. The slice is empty if `from` is
+    ///     at or beyond it
+    /// @throws CorruptLogException if an expected batch is missing. The code that decodes the slice must check the
+    ///     CRCs
     public ReadResult read(Offset from, int maxBytes, Offset upTo) throws IOException {
         state.checkOpen();
         try {

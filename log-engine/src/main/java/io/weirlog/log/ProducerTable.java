@@ -230,8 +230,8 @@ public final class ProducerTable {
     }
 
     /// Expires producers that have been idle for `idleMillisMax` and have no open transaction. Idle time is the sum of
-    /// the intervals between calls, each capped at an hour; record timestamps do not count. So neither a clock jump nor
-    /// old timestamps make a retried batch look new.
+    /// the intervals between calls, each capped at an hour; record timestamps do not count. So neither a clock jump
+    /// nor old timestamps make a retried batch look new.
     void forgetIdle(long nowMillis, long idleMillisMax) {
         var step = lastLookMillis.isEmpty() ? 0 : nowMillis - lastLookMillis.getAsLong();
         lastLookMillis = OptionalLong.of(nowMillis);

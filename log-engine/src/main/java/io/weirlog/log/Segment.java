@@ -373,8 +373,9 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
     }
 
     /// Reports that the indexes `seen` do not match the batches. Any thread may call it. A completed segment's indexes
-    /// are rebuilt at once, but only in memory, because another segment may have the file names by now. The owner later
-    /// replaces the files in [#repairIndexes]. It also rebuilds the active segment's indexes, as their only writer.
+    /// are rebuilt at once, but only in memory, because another segment may have the file names by now. The owner
+    /// later replaces the files in [#repairIndexes]. It also rebuilds the active segment's indexes, as their only
+    /// writer.
     ///
     /// The lock ensures that only one of the threads that find the damage rebuilds them.
     void rejectIndexes(SegmentIndexes seen) throws IOException {

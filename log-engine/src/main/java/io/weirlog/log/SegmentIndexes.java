@@ -221,8 +221,8 @@ final class SegmentIndexes implements AutoCloseable {
     }
 
     /// Adds the entry for the segment's largest timestamp, and truncates the files to their entries. The memory stays
-    /// mapped, since lookups never read beyond the entries. May be called again. If one file cannot be opened, neither
-    /// is truncated, because a later store into the truncated part would crash the process.
+    /// mapped, since lookups never read beyond the entries. May be called again. If one file cannot be opened,
+    /// neither is truncated, because a later store into the truncated part would crash the process.
     void finish() throws IOException {
         addLatestTime();
         try (var offsetFile = openFile(context, baseOffset, LogFileNames.OFFSET_INDEX);

@@ -203,8 +203,8 @@ final class SegmentLookup {
     }
 
     /// Whether a finished time index ends with the segment's largest timestamp. A shortened index has only valid
-    /// entries, so only the batches after its last entry reveal it. If timestamps do not rise, those are most of the
-    /// segment. Appends wait for this check, so it reads only the first and the last of them.
+    /// entries, so only the batches after its last entry reveal it. If timestamps do not rise, those are most of
+    /// the segment. Appends wait for this check, so it reads only the first and the last of them.
     private boolean endsWithLatest(TimeIndex times) throws IOException {
         if (times.entries() > 0 && !hasBatch(times.lastOffset(), times.lastTimestampMillis())) {
             return false;

@@ -84,10 +84,10 @@ final class UncleanStart {
 
     /// Writes the batches from the synced offset on once more, as they were read.
     ///
-    /// After a failed sync the kernel keeps the unwritten pages but marks them clean. A process that restarts without a
-    /// reboot then reads valid batches, and syncing them succeeds although the device lacks them. Rewriting makes the
-    /// pages dirty, so that the next sync really writes them; until then they do not count as synced. The CRC detects a
-    /// page that was evicted after the scan.
+    /// After a failed sync the kernel keeps the unwritten pages but marks them clean. A process that restarts
+    /// without a reboot then reads valid batches, and syncing them succeeds although the device lacks them.
+    /// Rewriting makes the pages dirty, so that the next sync really writes them; until then they do not count as
+    /// synced. The CRC detects a page that was evicted after the scan.
     private void writeUnsyncedAgain(Segment segment, Scanned scanned) throws IOException {
         if (scanned.endOffset() <= syncedEnd || context.config().durability() != Durability.FSYNC) {
             return;

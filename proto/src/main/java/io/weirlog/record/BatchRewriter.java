@@ -22,8 +22,8 @@ public final class BatchRewriter {
 
     /// Begins the next batch.
     ///
-    /// @param deleteHorizonMillis a new delete horizon, after which the batch's tombstones and markers may be dropped
-    ///     (KIP-534). It replaces the base timestamp
+    /// @param deleteHorizonMillis a new delete horizon, after which the batch's tombstones and markers may be
+    ///     dropped (KIP-534). It replaces the base timestamp
     public void start(RecordBatch source, OptionalLong deleteHorizonMillis) {
         size = BatchFormat.HEADER_BYTES;
         recordCount = 0;

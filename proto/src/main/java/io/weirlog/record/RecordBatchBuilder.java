@@ -38,8 +38,8 @@ public final class RecordBatchBuilder {
     }
 
     /// @param initialBytes the buffer's first size; it grows as needed
-    /// @param arrays supplies arrays and takes back outgrown ones; the caller gives back a built batch's array after
-    ///     use
+    /// @param arrays supplies arrays and takes back outgrown ones; the caller gives back a built batch's array
+    ///     after use
     public RecordBatchBuilder(Compression compression, int initialBytes, ArraySource arrays) {
         this.compression = compression;
         this.initialBytes = Math.max(initialBytes, BatchFormat.HEADER_BYTES);

@@ -53,8 +53,8 @@ public final class TlsKeys {
 
     /// Reads the files, and installs their contents if they have changed.
     ///
-    /// The files are not replaced atomically, so invalid contents count as a failure only if the next reload finds them
-    /// unchanged.
+    /// The files are not replaced atomically, so invalid contents count as a failure only if the next reload finds
+    /// them unchanged.
     public synchronized Reload reload() {
         TlsContent content = TlsContent.read(files);
         if (content.equals(installed)) {

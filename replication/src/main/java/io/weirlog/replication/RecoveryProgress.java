@@ -32,8 +32,8 @@ final class RecoveryProgress {
 
     /// Registers another log to be opened.
     ///
-    /// @return a callback for the log's size in bytes once it is open, or 0 if it cannot be opened. It may be called
-    ///     after [#end], because the partition's owner may get the log first
+    /// @return a callback for the log's size in bytes once it is open, or 0 if it cannot be opened. It may be
+    ///     called after [#end], because the partition's owner may get the log first
     synchronized LongConsumer add() {
         if (over) {
             return bytes -> {};

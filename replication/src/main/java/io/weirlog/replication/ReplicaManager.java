@@ -332,8 +332,8 @@ public final class ReplicaManager implements AutoCloseable {
     /// controller is asked only if the followers cannot give the proof.
     ///
     /// @param epoch the leader epoch in which the caller read the partition
-    /// @return false if another broker leads, or no proof came in time. Completes on the owner thread, or before this
-    ///     returns
+    /// @return false if another broker leads, or no proof came in time. Completes on the owner thread, or before
+    ///     this returns
     public CompletableFuture<Boolean> confirmLeader(TopicPartition id, LeaderEpoch epoch, Duration timeout) {
         var deadlineNanos = services.clock().nanoTime() + timeout.toNanos();
         return hosted.find(id)

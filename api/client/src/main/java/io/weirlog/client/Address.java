@@ -33,7 +33,8 @@ record Address(String host, int port) {
     }
 
     /// Returns a channel builder for this address. gRPC rejects nonstandard host names, such as Docker's with an
-    /// underscore, so those are resolved here for each new channel. An unresolvable name gives an unreachable channel.
+    /// underscore, so those are resolved here for each new channel. An unresolvable name gives an unreachable
+    /// channel.
     NettyChannelBuilder channel() {
         try {
             return NettyChannelBuilder.forAddress(host, port);

@@ -32,8 +32,8 @@ public interface GroupConsumer extends Consumer {
 
     /// Commits the offsets of all records that polls have returned from the assigned partitions.
     ///
-    /// @throws WeirlogException with a reason such as `PARTITION_NOT_OWNED` if partitions were lost; their new owners
-    ///     start at the previous commit
+    /// @throws WeirlogException with a reason such as `PARTITION_NOT_OWNED` if partitions were lost; their new
+    ///     owners start at the previous commit
     /// @throws MemberFencedException once a poll has thrown it
     void commit();
 
@@ -53,8 +53,8 @@ public interface GroupConsumer extends Consumer {
     Optional<String> memberId();
 
     /// Notifies the [RebalanceListener] that all partitions are revoked, commits the processed records if commits are
-    /// automatic, and leaves the group. A static member's partitions stay reserved for its session timeout. A poll in
-    /// progress on another thread throws [IllegalStateException].
+    /// automatic, and leaves the group. A static member's partitions stay reserved for its session timeout. A poll
+    /// in progress on another thread throws [IllegalStateException].
     @Override
     void close();
 }

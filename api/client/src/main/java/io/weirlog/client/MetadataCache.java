@@ -60,8 +60,8 @@ final class MetadataCache {
 
     /// Returns the cached topic, or fetches it within `timeout`. A zero timeout still starts a background lookup.
     ///
-    /// @throws WeirlogException `UNKNOWN_TOPIC` if the topic does not exist, or another reason if no broker responds in
-    ///     time
+    /// @throws WeirlogException `UNKNOWN_TOPIC` if the topic does not exist, or another reason if no broker
+    ///     responds in time
     TopicMetadata topic(String topic, Duration timeout) throws InterruptedException {
         var known = topics.get(topic);
         if (known != null && (doubted.isEmpty() || !doubted.contains(topic))) {

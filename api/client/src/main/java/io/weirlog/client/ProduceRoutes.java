@@ -100,8 +100,8 @@ final class ProduceRoutes {
     }
 
     /// Abandons and returns the late batches in flight to a silent former leader, which may never respond. A broker
-    /// that still responds keeps its batches, because it will report their outcomes. Requests that any broker can serve
-    /// also move away from a silent broker.
+    /// that still responds keeps its batches, because it will report their outcomes. Requests that any broker can
+    /// serve also move away from a silent broker.
     List<ProducerBatch> takeOvertaken(PartitionLane lane, List<ProducerBatch> late, long silentSinceNanos) {
         var stream = lane.stream().filter(each -> each.heardNanos() - silentSinceNanos <= 0);
         if (stream.isEmpty()) {

@@ -13,7 +13,8 @@ package io.weirlog.client;
 /// towards [ProducerOptions#bufferBytes].
 public interface ProducerInterceptor {
     /// Returns the record to send, by default the given one. Any field may change, including the topic; the partition
-    /// is chosen afterwards. The next interceptor receives the result, or the unchanged input if this method throws.
+    /// is chosen afterwards. The next interceptor receives the result, or the unchanged input if this method
+    /// throws.
     ///
     /// Runs within the producer's `send`.
     default ProducerRecord onSend(ProducerRecord record) {

@@ -342,8 +342,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
 
     /// Refreshes the leaders of partitions whose batches await a retry or a late response.
     ///
-    /// A hanging leader neither responds nor breaks its stream. Once it is replaced, the attempts sent to it end with
-    /// an unknown outcome.
+    /// A hanging leader neither responds nor breaks its stream. Once it is replaced, the attempts sent to it end
+    /// with an unknown outcome.
     private void lookForLeaders(long nowNanos) {
         var isTimeToAsk = nowNanos - askedNanos >= ASK_PAUSE_NANOS;
         for (var lane : active) {

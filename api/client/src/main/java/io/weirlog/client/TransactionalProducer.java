@@ -78,14 +78,15 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     /// Polls a group consumer, transforms the records, and commits the output and the group's offsets in one
-    /// transaction. Each record therefore takes effect exactly once. If the transaction aborts, the next call or the
-    /// partitions' new owner reads the same records again.
+    /// transaction. Each record therefore takes effect exactly once. If the transaction aborts, the next call or
+    /// the partitions' new owner reads the same records again.
     ///
-    /// The consumer should use [Isolation#READ_COMMITTED] if its topics are written in transactions. This call disables
-    /// its automatic commits.
+    /// The consumer should use [Isolation#READ_COMMITTED] if its topics are written in transactions. This call
+    /// disables its automatic commits.
     ///
     /// @param timeout how long to wait for records
-    /// @return the number of records processed; 0 if none arrived in time or their partitions moved to another member
+    /// @return the number of records processed; 0 if none arrived in time or their partitions moved to another
+    ///     member
     /// @throws WeirlogException as [#run] and [GroupConsumer#poll]
     public <E extends Exception> int transform(
             GroupConsumer consumer, Duration timeout, RecordsTransformer<E> transformer) throws E {

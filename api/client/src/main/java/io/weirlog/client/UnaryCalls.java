@@ -55,7 +55,8 @@ final class UnaryCalls {
 
     /// Makes a call that returns an error when it is repeated after a success, such as a deletion.
     ///
-    /// @param doneBefore maps an error that follows a lost response to a successful result; empty if it is a real error
+    /// @param doneBefore maps an error that follows a lost response to a successful result; empty if it is a real
+    ///     error
     <Q, R> R call(
             MethodDescriptor<Q, R> method, Q request, Duration timeout, Function<Problem, Optional<R>> doneBefore) {
         var answerLost = false;

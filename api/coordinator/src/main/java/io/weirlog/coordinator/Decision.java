@@ -47,8 +47,8 @@ public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies)
     }
 
     /// Returns whether the reply must wait for proof that no later leader epoch had begun when it was made. Otherwise a
-    /// deposed coordinator could report stale state. For a `STATE` reply, the commit of the decision's own records is
-    /// such a proof.
+    /// deposed coordinator could report stale state. For a `STATE` reply, the commit of the decision's own records
+    /// is such a proof.
     public boolean needsConfirmation(Reply<R> reply) {
         return switch (reply.basis()) {
             case STATE -> parts.isEmpty();

@@ -115,8 +115,8 @@ public interface Storage {
     }
 
     /// Opens a sync of the directory's whole file system, which is cheaper than syncing many files one by one. Returns
-    /// empty if the system has none that reports every failure. It reports only failures since it was opened, so open
-    /// it before the first write that it must cover.
+    /// empty if the system has none that reports every failure. It reports only failures since it was opened, so
+    /// open it before the first write that it must cover.
     default Optional<FileSystemSync> fileSystemSync(Path directory) throws IOException {
         return Optional.empty();
     }

@@ -184,8 +184,8 @@ public final class BalanceMachine {
     }
 
     /// Handles overdue replicas. A rebalance empties a dead broker if nothing blocks it, because it shows its progress,
-    /// adapts its pace and can be cancelled. The healer leaves that broker to it for one more dead-broker timeout, and
-    /// replaces all other replicas.
+    /// adapts its pace and can be cancelled. The healer leaves that broker to it for one more dead-broker timeout,
+    /// and replaces all other replicas.
     ///
     /// @return whether a rebalance was proposed
     private boolean heal(Input now, List<Effect> effects, List<Placement> placements) {

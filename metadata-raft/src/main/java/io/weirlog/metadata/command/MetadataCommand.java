@@ -27,12 +27,12 @@ public sealed interface MetadataCommand {
     /// @param incarnation a random id that is generated at each start of the broker's process
     /// @param endpoints addresses by the listener's name: `client`, `internal`, `raft`
     /// @param fenced whether the broker stays out of service until it is unfenced
-    /// @param cleanlyStopped the broker epoch of the last clean shutdown, if the broker has a record of one. It proves
-    ///     that the broker flushed all that it acknowledged (R10, KIP-966)
+    /// @param cleanlyStopped the broker epoch of the last clean shutdown, if the broker has a record of one. It
+    ///     proves that the broker flushed all that it acknowledged (R10, KIP-966)
     /// @param directories the ids of the folders that it keeps its logs in
     /// @param features the feature levels that the broker supports
-    /// @param bootId identifies the page cache that holds the broker's unsynced writes. It changes after a reboot or a
-    ///     failed sync; empty if unknown
+    /// @param bootId identifies the page cache that holds the broker's unsynced writes. It changes after a reboot
+    ///     or a failed sync; empty if unknown
     /// @param generations of the directories that could be read, by their ids: see [RecordGeneration]
     /// @param metadataIndex of the newest metadata that the broker had when it asked; empty up to version 0.2.0
     record RegisterBroker(
@@ -83,8 +83,8 @@ public sealed interface MetadataCommand {
     record FenceBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
     /// Fences several brokers atomically, so that none of them is elected in place of another. If they were fenced one
-    /// by one, the last would appear to be the only replica with all records. Stale epochs and brokers that are already
-    /// fenced are ignored.
+    /// by one, the last would appear to be the only replica with all records. Stale epochs and brokers that are
+    /// already fenced are ignored.
     record FenceBrokers(RequestId requestId, List<BrokerLife> lives) implements MetadataCommand {
         public FenceBrokers {
             lives = List.copyOf(lives);
@@ -204,8 +204,8 @@ public sealed interface MetadataCommand {
     /// Starts or cancels partition reassignments. Each move succeeds or fails independently.
     ///
     /// @param moves at most `MetadataLimits.MOVES_PER_COMMAND_MAX`
-    /// @param onlySettled whether to reject a new target for a partition that is already being reassigned; otherwise
-    ///     the latest target wins
+    /// @param onlySettled whether to reject a new target for a partition that is already being reassigned;
+    ///     otherwise the latest target wins
     record AlterReassignments(RequestId requestId, List<ReplicaMove> moves, boolean onlySettled)
             implements MetadataCommand {
         public AlterReassignments {

@@ -206,8 +206,8 @@ public final class BrokerLiveness {
     }
 
     /// Whether an operator's cancellation of a drain must be deferred, because the command would also unfence a broker
-    /// that is dead, stopping or behind. This controller then proposes it once the broker can serve. A restart of the
-    /// broker makes it unnecessary.
+    /// that is dead, stopping or behind. This controller then proposes it once the broker can serve. A restart of
+    /// the broker makes it unnecessary.
     public boolean defersCancel(MetadataImage image, BrokerId id, BrokerEpoch epoch, long nowMillis) {
         var registered = image.broker(id).filter(broker -> broker.epoch().equals(epoch));
         if (!active || registered.isEmpty() || canServe(registered.get(), nowMillis)) {
@@ -390,8 +390,8 @@ public final class BrokerLiveness {
     }
 
     /// When one session expires, also fences all brokers that have been silent for about as long, because they may have
-    /// failed together. A broker with a proposal in flight does not trigger a fence, but is included in one: it would
-    /// otherwise stay in service alone.
+    /// failed together. A broker with a proposal in flight does not trigger a fence, but is included in one: it
+    /// would otherwise stay in service alone.
     private void fenceTogether(MetadataImage image, long nowMillis, List<Effect> effects) {
         var gone = new ArrayList<BrokerLife>();
         boolean due = false;

@@ -68,8 +68,8 @@ final class IsrRules {
     }
 
     /// Removes a replica whose log has failed from the in-sync and eligible sets, and moves its leadership. The request
-    /// must name the current in-sync set without that replica. The last complete replica cannot leave, because no other
-    /// has all acknowledged records.
+    /// must name the current in-sync set without that replica. The last complete replica cannot leave, because no
+    /// other has all acknowledged records.
     private static Result leave(
             MetadataState state, BrokerId replica, IsrChange change, TopicImage topic, PartitionImage before) {
         if (!before.replicas().contains(replica)) {

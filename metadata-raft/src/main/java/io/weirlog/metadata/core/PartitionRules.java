@@ -27,10 +27,11 @@ final class PartitionRules {
     /// Returns the changes to the partitions of a restarted `broker`. `state` must already include its new
     /// registration.
     ///
-    /// Partitions that it led get a new leader epoch even if it leads again, because it may have served records of the
-    /// old epoch that it no longer has (R1). If it may also have lost acknowledged records ([PreviousShutdown]), it
-    /// leaves every in-sync and eligible set in which another replica can lead (R10). If its disks were wiped, it
-    /// leaves all of them. Partitions whose last complete replica it was then need an unclean election.
+    /// Partitions that it led get a new leader epoch even if it leads again, because it may have served records of
+    /// the old epoch that it no longer has (R1). If it may also have lost acknowledged records
+    /// ([PreviousShutdown]), it leaves every in-sync and eligible set in which another replica can lead (R10). If
+    /// its disks were wiped, it leaves all of them. Partitions whose last complete replica it was then need an
+    /// unclean election.
     static List<MetadataEvent> afterNewLife(
             MetadataState state, BrokerId broker, Function<TopicPartition, PreviousShutdown> ends) {
         return changes(state, Set.of(broker), ElectionReason.NEW_LIFE, id -> Losses.ofNewLife(broker, ends.apply(id)));

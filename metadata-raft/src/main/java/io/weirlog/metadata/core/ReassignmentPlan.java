@@ -63,9 +63,9 @@ public sealed interface ReassignmentPlan {
 
     /// Plans to move all replicas off a broker. Skips those that a reassignment is already removing.
     ///
-    /// @param growing selects the topics that get a replica on each broker of a small cluster ([#growth]). If such a
-    ///     partition is on all brokers, the replica is dropped instead of moved. That happens only once the broker is
-    ///     cordoned or stopped, because the replica would otherwise be added again
+    /// @param growing selects the topics that get a replica on each broker of a small cluster ([#growth]). If such
+    ///     a partition is on all brokers, the replica is dropped instead of moved. That happens only once the
+    ///     broker is cordoned or stopped, because the replica would otherwise be added again
     static ReassignmentPlan evacuation(MetadataState state, BrokerId evacuated, Predicate<TopicImage> growing) {
         if (!state.brokers().containsKey(evacuated)) {
             return new Refused(RejectReason.BROKER_NOT_FOUND, "there is no broker " + evacuated);

@@ -112,8 +112,8 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     /// Returns a metadata index for linearizable reads: every change acknowledged before the call is applied here.
-    /// Fails if this member is not the active one, even if it has not noticed that yet. Completes on a thread that must
-    /// not be blocked.
+    /// Fails if this member is not the active one, even if it has not noticed that yet. Completes on a thread that
+    /// must not be blocked.
     public CompletableFuture<Long> newestIndex() {
         return node.newestIndex();
     }

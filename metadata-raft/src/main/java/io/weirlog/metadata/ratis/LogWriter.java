@@ -18,8 +18,8 @@ final class LogWriter {
 
     /// Waits for the thread that closes the server, and wakes the writer once it can have no more work.
     ///
-    /// An interrupt during a write would close the file. So the writer is interrupted only after two consecutive polls
-    /// have found the log closed to new entries, and both the writer and `closer` waiting.
+    /// An interrupt during a write would close the file. So the writer is interrupted only after two consecutive
+    /// polls have found the log closed to new entries, and both the writer and `closer` waiting.
     ///
     /// @return whether `closer` ended in time
     boolean awaitClose(Thread closer, BooleanSupplier logIsClosed, Duration timeout) throws InterruptedException {

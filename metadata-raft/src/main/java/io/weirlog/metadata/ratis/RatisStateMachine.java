@@ -332,7 +332,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /// Distinguishes a removal from a failure; Ratis closes the voter in both cases. An up-to-date voter finds its
-    /// removal in the log. One that was offline stands for election, and the leader's reply closes it as a candidate.
+    /// removal in the log. One that was offline stands for election, and the leader's reply closes it as a
+    /// candidate.
     private void closed(String why) {
         if (closeExpected) {
             return;

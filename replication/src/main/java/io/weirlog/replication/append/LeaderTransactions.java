@@ -162,7 +162,8 @@ public final class LeaderTransactions {
     }
 
     /// Asks the gate again after a marker, because an answer in flight may describe the transaction that the marker
-    /// ended. If each transaction bumps the epoch, a marker carries the next transaction's epoch and does not end it.
+    /// ended. If each transaction bumps the epoch, a marker carries the next transaction's epoch and does not end
+    /// it.
     private void askAnew(MarkerAppend marker) {
         var line = lines.get(marker.marker().producerId());
         if (line == null) {

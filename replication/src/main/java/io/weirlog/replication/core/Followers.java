@@ -173,8 +173,8 @@ class Followers {
     }
 
     /// Returns whether the follower's broker epoch is the one in the metadata. Registering again may remove a broker
-    /// from the in-sync set before this leader learns of it. The new incarnation's acknowledgements must not count for
-    /// the outdated set (R10).
+    /// from the in-sync set before this leader learns of it. The new incarnation's acknowledgements must not count
+    /// for the outdated set (R10).
     boolean isRegisteredLife(BrokerId replica, ReplicaProgress progress) {
         return registeredEpoch(replica).equals(progress.brokerEpoch());
     }

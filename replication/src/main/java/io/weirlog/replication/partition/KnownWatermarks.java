@@ -100,8 +100,8 @@ public final class KnownWatermarks {
         }
 
         /// Raises the known watermarks to those of the views. An owner that truncates its log meanwhile gets the
-        /// monitor afterwards, and sees the value that will be written. Only the owner lowers a watermark, because the
-        /// file may hold the higher one.
+        /// monitor afterwards, and sees the value that will be written. Only the owner lowers a watermark,
+        /// because the file may hold the higher one.
         ///
         /// @return whether a watermark has risen
         synchronized boolean note(Map<TopicPartition, Supplier<PartitionView>> views) {

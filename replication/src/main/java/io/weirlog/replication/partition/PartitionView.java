@@ -15,8 +15,8 @@ public sealed interface PartitionView {
 
     /// This broker leads it.
     ///
-    /// @param epochStart the first offset of the leader epoch; all records that earlier leaders acknowledged lie before
-    ///     it
+    /// @param epochStart the first offset of the leader epoch; all records that earlier leaders acknowledged lie
+    ///     before it
     record Leading(LeaderEpoch epoch, Offset epochStart, Offset highWatermark, PartitionLog log)
             implements PartitionView {
         Leading withHighWatermark(Offset newHighWatermark) {

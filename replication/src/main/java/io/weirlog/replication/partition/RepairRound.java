@@ -80,8 +80,8 @@ final class RepairRound {
 
     /// @param attempt the number of rounds that have left damage, since the log was last sound
     /// @param consent the offsets that an operator has given up
-    /// @param mayLoseTail whether the replica has left the in-sync and eligible sets, so that its unsynced tail may be
-    ///     lost
+    /// @param mayLoseTail whether the replica has left the in-sync and eligible sets, so that its unsynced tail may
+    ///     be lost
     /// @param owner runs a step that changes the log, on the owner's thread
     /// @param ended is called on the owner's thread
     record Options(

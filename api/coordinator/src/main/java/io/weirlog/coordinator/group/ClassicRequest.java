@@ -74,8 +74,8 @@ public sealed interface ClassicRequest {
     /// Commits offsets by Kafka's rules: the member need not own the partitions. [GroupReply.PartitionResults].
     ///
     /// @param by the committing member. It may be empty only if the group has no members or the commit is
-    ///     transactional, since older clients omit it there. A group without members treats a negative generation as
-    ///     empty
+    ///     transactional, since older clients omit it there. A group without members treats a negative generation
+    ///     as empty
     /// @param transaction if present, the offsets are committed together with it
     record Commit(
             GroupId group,

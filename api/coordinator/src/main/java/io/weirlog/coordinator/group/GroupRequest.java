@@ -35,7 +35,8 @@ public sealed interface GroupRequest {
     /// @param epoch the member epoch of the last reply that the member received
     /// @param instance the instance id of a static member, used to detect that another process has replaced it
     /// @param metadata new ones, or empty to keep the ones it has
-    /// @param owned the member's partitions; omitting one that was revoked as of `epoch` acknowledges the revocation
+    /// @param owned the member's partitions; omitting one that was revoked as of `epoch` acknowledges the
+    ///     revocation
     /// @param waitMillis how long the answer may wait for something new
     record Heartbeat(
             GroupId group,

@@ -91,7 +91,8 @@ final class TransactionalOffsets {
 
     /// Commits or drops the transaction's pending offsets in all groups of this coordinator.
     ///
-    /// If a coordinator failure loses some of these records, their offsets stay pending and the request is repeated.
+    /// If a coordinator failure loses some of these records, their offsets stay pending and the request is
+    /// repeated.
     GroupReply end(GroupRequest.EndTransaction end, Changes changes) {
         var last = store.ended(end.producerId());
         if (last.isPresent() && end.transaction() <= last.get().transaction()) {

@@ -133,8 +133,8 @@ final class AdminCalls {
 
     /// Handles each item of a request by itself, several at the same time.
     ///
-    /// @param name returns the resource that an item names; two items with the same name contradict each other and are
-    ///     refused
+    /// @param name returns the resource that an item names; two items with the same name contradict each other and
+    ///     are refused
     /// @param work may block
     /// @param refused makes the answer for an item that fails
     /// @return the answers in the order of the items, in a modifiable list

@@ -62,8 +62,8 @@ public final class LoginSession {
         /// The client sends the messages of a SASL mechanism.
         ///
         /// @param bare whether they come without the header of a request, as behind version 0 of the handshake
-        /// @param access the access metadata at the start of the exchange, so that a concurrent password change is
-        ///     detected
+        /// @param access the access metadata at the start of the exchange, so that a concurrent password change
+        ///     is detected
         record Exchanging(SaslExchange exchange, boolean bare, AccessImage access) implements State {}
     }
 

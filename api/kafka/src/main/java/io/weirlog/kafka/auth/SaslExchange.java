@@ -29,7 +29,8 @@ public interface SaslExchange {
 
     /// A successful login, with the means to check that its credential is still valid.
     ///
-    /// @param basis looks up the password or token in the metadata; the login stays valid while the result is unchanged
+    /// @param basis looks up the password or token in the metadata; the login stays valid while the result is
+    ///     unchanged
     /// @param replaced reports whether a token from the node's own files, which is not in the metadata, has been
     ///     replaced
     record Proof(Login login, Function<AccessImage, Optional<?>> basis, BooleanSupplier replaced) {

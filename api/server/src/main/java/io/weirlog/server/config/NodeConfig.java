@@ -191,8 +191,8 @@ public record NodeConfig(
     /// @param controllers the nodes that formed the metadata quorum; only this one in a cluster of one.
     ///     A controller that is not among them joins: it waits until it is added
     /// @param internalHost the address that the ports for other nodes are bound to
-    /// @param internalAdvertisedHost the host advertised to other nodes; absent: this node's entry in `controllers`, or
-    ///     the host advertised to clients
+    /// @param internalAdvertisedHost the host advertised to other nodes; absent: this node's entry in
+    ///     `controllers`, or the host advertised to clients
     /// @param balance when the active controller elects preferred leaders
     public record Cluster(
             List<Controller> controllers,

@@ -76,8 +76,8 @@ final class GroupMachineAdapter implements CoordinatorMachine<GroupRequest, Grou
     }
 
     /// Returns whether the reply to a classic heartbeat must wait for a commit. Members of classic groups are not
-    /// stored in records, and a member learns its generation only after that is committed. So neither a success nor a
-    /// request to rejoin has to wait.
+    /// stored in records, and a member learns its generation only after that is committed. So neither a success nor
+    /// a request to rejoin has to wait.
     private static boolean restsOnRecords(GroupReply reply) {
         return !(reply instanceof GroupReply.Done
                 || (reply instanceof GroupReply.Refused refused && refused.reason() == GroupError.REBALANCING));

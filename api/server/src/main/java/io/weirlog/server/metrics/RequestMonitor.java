@@ -79,7 +79,8 @@ public final class RequestMonitor implements AutoCloseable {
     /// Returns a monitor for one method of a protocol other than gRPC.
     ///
     /// @param name the method's name, prefixed with the protocol's
-    /// @param slowIsTold whether to log slow requests; false for long polls, and where appends are logged separately
+    /// @param slowIsTold whether to log slow requests; false for long polls, and where appends are logged
+    ///     separately
     public MethodMonitor method(String name, boolean slowIsTold) {
         return new MethodMonitor(name, meters.method(name), slow, slowIsTold);
     }

@@ -52,7 +52,8 @@ record BrokerRegistration(
     /// a session timeout. A node whose metadata lack its previous registration retries until they include it.
     ///
     /// @param cleanStop the previous incarnation's clean shutdown file. It is deleted only after the registration
-    ///     succeeds: a broker that is rejected or stopped before then has written nothing, so the file is still valid.
+    ///     succeeds: a broker that is rejected or stopped before then has written nothing, so the file is still
+    ///     valid.
     MetadataReply.BrokerRegistered register(Path cleanStop)
             throws NodeStartException, InterruptedException, IOException {
         var registered = register(CleanShutdownFile.read(cleanStop));

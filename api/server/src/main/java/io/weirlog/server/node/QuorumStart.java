@@ -144,8 +144,8 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     }
 
     /// Rejects a changed Raft port, because the other voters keep using the address that this controller was added
-    /// with. A controller that its own configuration does not list is exempt: it may have been added with a forwarded
-    /// port.
+    /// with. A controller that its own configuration does not list is exempt: it may have been added with a
+    /// forwarded port.
     private void checkPort(MetadataQuorum quorum) throws NodeStartException {
         var voters = quorum.describe().voters();
         var own = config.cluster().controller(config.nodeId());

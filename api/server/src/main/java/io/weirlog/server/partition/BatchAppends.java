@@ -71,9 +71,9 @@ public final class BatchAppends {
     /// Appends one batch to a partition that this broker leads.
     ///
     /// This is for protocols that cannot report a lack of memory, because the client would resend a refused batch
-    /// behind later ones. So each batch takes its memory even beyond the limit. The caller must begin no append while
-    /// the memory is full. That bounds the excess to one request for each of its threads, plus the memory to decompress
-    /// a typical batch.
+    /// behind later ones. So each batch takes its memory even beyond the limit. The caller must begin no append
+    /// while the memory is full. That bounds the excess to one request for each of its threads, plus the memory to
+    /// decompress a typical batch.
     ///
     /// @param outcomes called exactly once, on any thread, possibly before this returns; it must not block
     public void append(BatchAppend append, Consumer<AppendResult> outcomes) {

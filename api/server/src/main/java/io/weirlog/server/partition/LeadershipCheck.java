@@ -20,8 +20,8 @@ public final class LeadershipCheck {
     /// Confirms the leadership. Call it after computing the answer, not before.
     ///
     /// @param epoch the leader epoch in which the answer was computed
-    /// @return completes on any thread, possibly before this returns; false if the leadership is not confirmed, so that
-    ///     the client must retry here or at another broker
+    /// @return completes on any thread, possibly before this returns; false if the leadership is not confirmed, so
+    ///     that the client must retry here or at another broker
     public CompletableFuture<Boolean> in(TopicPartition id, LeaderEpoch epoch) {
         return partitions.confirmLeader(id, epoch, TIMEOUT).exceptionally(_ -> false);
     }

@@ -57,8 +57,8 @@ final class OffsetSearch {
     }
 
     /// Extends the end of an epoch over any gap that compaction left after it. A replica that copied such a log counts
-    /// the gap as part of the next epoch. Readers past the epoch's end have then lost nothing, because compaction keeps
-    /// the first batch of each epoch.
+    /// the gap as part of the next epoch. Readers past the epoch's end have then lost nothing, because compaction
+    /// keeps the first batch of each epoch.
     static Offset withGap(TieredLog log, Offset epochEnd) throws IOException {
         if (!log.local().config().wasCompacted()) {
             return epochEnd;

@@ -14,8 +14,8 @@ public sealed interface PartitionReadResult {
     ///     receiver closes it
     /// @param highWatermark the one that bounded the read: a reader who has everything waits until it rises
     ///     ([io.weirlog.replication.ReplicaManager#watch])
-    /// @param toldWatermark the high watermark to report to clients. A new leader's own lags briefly, and clients must
-    ///     not see it go back (KIP-207)
+    /// @param toldWatermark the high watermark to report to clients. A new leader's own lags briefly, and clients
+    ///     must not see it go back (KIP-207)
     /// @param lastStableOffset all transactions before it have ended; never after `highWatermark`
     /// @param leaderEpoch the partition's, as this broker knows it
     /// @param aborted for readers of committed records: the aborted transactions that have something in the slice

@@ -214,8 +214,8 @@ public final class TopicLookup {
     }
 
     /// Returns the error for a partition that this broker does not lead, or not yet. It names the leader if that is
-    /// another broker, and asks for a retry if the leader is not ready. A partition that has vanished since its lookup
-    /// was deleted.
+    /// another broker, and asks for a retry if the leader is not ready. A partition that has vanished since its
+    /// lookup was deleted.
     public Problem notLeader(String topic, TopicPartition id) {
         if (metadataWait.isPresent() && image().partition(id).isEmpty()) {
             return ServerProblems.unknownTopic(topic);

@@ -17,8 +17,8 @@ public final class AddressBlock {
     private AddressBlock() {}
 
     /// Returns the first address of the block, without a scope: `fe80::1%eth0` gives `fe80::`. An IPv4 address is its
-    /// own block, even if mapped to IPv6 (`::ffff:10.0.0.1`, RFC 4291 section 2.5.5.2). `::1` gives `::`, a block that
-    /// no other host shares.
+    /// own block, even if mapped to IPv6 (`::ffff:10.0.0.1`, RFC 4291 section 2.5.5.2). `::1` gives `::`, a block
+    /// that no other host shares.
     public static InetAddress of(InetAddress address) {
         if (!(address instanceof Inet6Address)) {
             return address;

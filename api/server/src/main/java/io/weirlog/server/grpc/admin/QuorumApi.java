@@ -61,8 +61,8 @@ public final class QuorumApi {
     /// @param quorum this node's own member, if it is a controller
     /// @param image the metadata as this node knows them
     /// @param client unregisters a removed controller
-    /// @param active supplies a stub for the active controller, if that is a known other node; always empty for calls
-    ///     from other nodes, to prevent forwarding loops
+    /// @param active supplies a stub for the active controller, if that is a known other node; always empty for
+    ///     calls from other nodes, to prevent forwarding loops
     public QuorumApi(
             BrokerId self,
             Optional<MetadataQuorum> quorum,

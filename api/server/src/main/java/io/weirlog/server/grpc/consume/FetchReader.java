@@ -172,8 +172,8 @@ public final class FetchReader {
     }
 
     /// Returns whether the reader must fetch again from a later offset instead of waiting. This applies if more records
-    /// follow a read that yielded nothing, such as only aborted records. It also applies in the archive, where a read
-    /// ends with its block however long it waits.
+    /// follow a read that yielded nothing, such as only aborted records. It also applies in the archive, where a
+    /// read ends with its block however long it waits.
     boolean mustGoOn(List<FetchedEntry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             var found = entries.get(i).partition();

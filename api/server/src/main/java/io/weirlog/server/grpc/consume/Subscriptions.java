@@ -131,7 +131,8 @@ final class Subscriptions {
 
     /// Puts the new cursors where they begin. Never fails: a position that cannot be found halts its cursor.
     ///
-    /// @param mayAsk whether other brokers may be asked; if so, a start whose leader is unavailable is resolved later
+    /// @param mayAsk whether other brokers may be asked; if so, a start whose leader is unavailable is resolved
+    ///     later
     CompletableFuture<Begun> begin(List<Beginning> beginnings, boolean mayAsk) {
         return positions.find(beginnings, mayAsk).thenApply(found -> {
             var assigned = Assigned.newBuilder();

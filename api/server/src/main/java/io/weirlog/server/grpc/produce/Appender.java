@@ -98,7 +98,8 @@ final class Appender {
     /// Returns a future that completes once this broker knows whether the topic exists. The append can then be
     /// submitted. It holds request memory while it waits.
     ///
-    /// @return empty if no memory is available; the append is then closed, and `results` has received its only result
+    /// @return empty if no memory is available; the append is then closed, and `results` has received its only
+    ///     result
     Optional<CompletableFuture<Void>> onceKnown(ClientAppend order, Consumer<AppendResult.Builder> results) {
         var known = topics.onceKnown(List.of(new TopicLookup.Named(order.topic(), order.topicId(), order.partition())));
         if (known.isDone()) {
