@@ -146,7 +146,7 @@ final class RecoveryOracle {
         }
     }
 
-    /// Reads the records that would survive a power failure.
+    /// Reads the records that stay with or without a power failure, which may bring a deleted segment back.
     private void read(SimNode node, TopicPartition id, Path directory, Set<Acknowledged> found) {
         var durable = node.disk().recoverAs(LossMode.ALL_LOST, 0);
         if (!durable.exists(directory)) {
@@ -155,6 +155,9 @@ final class RecoveryOracle {
         try {
             var log = new StoredLog(durable, directory).afterReplay();
             for (var file : log.segments(0, Long.MAX_VALUE)) {
+                if (!node.disk().exists(file)) {
+                    continue;
+                }
                 cluster.rot.flips.batches(node, file, ByteBuffer.wrap(log.disk().content(file))).stream()
                         .map(FlippedBatches.Stored::batch)
                         .takeWhile(RecordBatch::crcIsValid)
