@@ -109,18 +109,15 @@ public final class Checkpointer implements AutoCloseable {
 
     private static Checkpoint upload(BackupContext context, List<CheckpointKey> listed) throws IOException {
         var backup = context.own();
-        // A listing from before a move names the checkpoints of another history.
-        var keys = listed.stream()
-                .filter(key -> key.text().startsWith(CheckpointKey.folder(backup.name())))
-                .toList();
         long intervalMillis = context.config().checkpointInterval().toMillis();
-        var previous = backup.newest(keys, LOG::warn);
         var survey = new ReaderSurvey(
                 context.services(), Deadline.after(Math.max(SURVEY_MILLIS_MIN, intervalMillis), TimeUnit.MILLISECONDS));
         survey.run()
                 .ifPresent(why -> LOG.warn("the checkpoint repeats earlier offsets of some groups or queues: {}", why));
         // The image must show each deletion of a topic whose offsets the coordinators had dropped.
         var image = context.newestImage();
+        var keys = predecessors(backup, listed, image);
+        var previous = backup.newest(keys, LOG::warn);
         var body = CheckpointRecord.newBuilder()
                 .setMetadata(UnsafeByteOperations.unsafeWrap(
                         SnapshotCodec.encode(image.state().withoutRequests())))
@@ -137,6 +134,22 @@ public final class Checkpointer implements AutoCloseable {
                 .namingKept(keys, context.ownership().keepMillis());
         context.store().put(key.text(), ObjectStore.Body.of(checkpoint.encode()));
         return checkpoint;
+    }
+
+    /// Lists again if the metadata have changed. A flush may have written the last checkpoint before an operator's
+    /// mistake since the listing, and only its successor can make it a landmark.
+    private static List<CheckpointKey> predecessors(
+            BackupFolder backup, List<CheckpointKey> listed, MetadataImage image) throws IOException {
+        // A listing from before a move names the checkpoints of another history.
+        var keys = listed.stream()
+                .filter(key -> key.text().startsWith(CheckpointKey.folder(backup.name())))
+                .toList();
+        if (!keys.isEmpty() && keys.getLast().index() >= image.index()) {
+            return keys;
+        }
+        return backup.checkpoints().stream()
+                .filter(key -> key.index() <= image.index())
+                .toList();
     }
 
     private void prune(List<CheckpointKey> keys, Checkpoint newest, long nowMillis) throws IOException {
