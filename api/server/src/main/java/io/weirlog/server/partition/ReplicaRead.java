@@ -60,9 +60,11 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
         }
     }
 
+    /// An uncleanly elected replica counts as in sync before it has discarded a log that contradicts the archive (A6).
     static boolean covers(PartitionView.Following view, long from) {
         return from >= view.log().tier().start().value()
-                && from <= view.highWatermark().value();
+                && from <= view.highWatermark().value()
+                && view.log().tier().continuesArchive();
     }
 
     /// A follower may lack the end of an epoch, so it cannot tell a truncation from its own lag.

@@ -1,6 +1,7 @@
 package io.weirlog.server.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,6 +31,7 @@ import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -122,6 +124,17 @@ class TieredLogTest {
         assertEquals(Optional.of(ARCHIVED), log.epochAt(new Offset(19)));
         assertInstanceOf(ReadResult.Slice.class, read(log, 20).result());
         assertEquals(0, store.calls(FaultyStore.Call.GET));
+    }
+
+    @Test
+    void aFollowerOfAnotherHistoryServesNothing() {
+        var view = new PartitionView.Following(Optional.empty(), CURRENT, END, log.local());
+        assertTrue(ReplicaRead.covers(view, 20));
+
+        var tier = log.local().tier();
+        var contents = tier.head().orElseThrow().contents();
+        tier.setHead(Optional.of(new ArchiveHead(Offset.ZERO, END, Optional.of(CURRENT.next()), 2, contents)));
+        assertFalse(ReplicaRead.covers(view, 20));
     }
 
     @Test
