@@ -50,7 +50,10 @@ public final class JournalReplay {
                 whole.sync();
             }
             for (var synced : syncedOffsets.entrySet()) {
-                raiseSyncedOffset(storage, synced.getKey(), synced.getValue());
+                raiseSyncedOffset(storage, synced.getKey(), synced.getValue(), whole == null);
+            }
+            if (whole != null) {
+                whole.sync();
             }
         }
         JournalMarker.delete(storage, folder);
@@ -123,10 +126,14 @@ public final class JournalReplay {
         }
     }
 
-    private static void raiseSyncedOffset(Storage storage, Path directory, long offset) {
+    /// The offset must outlast the journal. Otherwise a second power failure makes damage look like a torn write.
+    private static void raiseSyncedOffset(Storage storage, Path directory, long offset, boolean syncs) {
         try (var file = new SyncedOffsetFile(storage, directory)) {
             if (offset > 0 && offset > SyncedOffsetFile.read(storage, directory).orElse(0L)) {
                 file.write(offset);
+                if (syncs) {
+                    file.sync();
+                }
             }
         } catch (IOException e) {
             // The records are safe, and a bad file must fail only its own log.

@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
 /// `synced-offset`: a lower bound of the log's durable end. Recovery uses it to distinguish a torn tail, which it
 /// truncates, from damage to synced data, which it must not truncate (L2, L3).
 ///
-/// The file is written after every sync, but is itself synced only on close and after a roll, because a second fsync
-/// would double the cost. So it is exact after a process crash, and may lag after a power failure. After shared syncs
-/// it may lag by 64 KiB in any case. It counts bytes in a [Journal] only after a checkpoint or a replay.
+/// The file is written after every sync, but is itself synced only on close and after a roll or a replay, because a
+/// second fsync would double the cost. So it is exact after a process crash, and may lag after a power failure. After
+/// shared syncs it may lag by 64 KiB in any case. It counts bytes in a [Journal] only after a checkpoint or a
+/// replay.
 ///
 /// Two slots are written in turn, so that a torn write leaves the other:
 ///

@@ -117,6 +117,15 @@ class JournalTest {
     }
 
     @Test
+    void theSyncedOffsetOfAReplaySurvivesASecondPowerFailure() throws IOException {
+        journal(3);
+
+        long synced = SyncedOffsetFile.read(replayed(), log.directory()).orElse(0L);
+
+        assertTrue(synced >= log.logEndOffset().value() - 1, "synced up to " + synced);
+    }
+
+    @Test
     void oneSyncServesAllLogs() throws IOException {
         var logs = List.of(log, joined("other-0"), joined("x".repeat(249) + "-0"));
         var syncs = disk.faults().calls(Operation.SYNC);
