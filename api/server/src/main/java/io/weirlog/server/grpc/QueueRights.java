@@ -12,6 +12,7 @@ import static io.weirlog.server.grpc.RpcTable.topics;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.security.RequiredPermission;
+import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QueueSettings;
@@ -78,6 +79,16 @@ final class QueueRights {
                     QueueServiceGrpc.getKickQueueMethod(),
                     "READ group; READ the dead topic",
                     request -> queue(READ, request.getQueue())),
+            Rpc.changing(
+                    QueueServiceGrpc.getControlQueueMethod(),
+                    "READ group; READ topic of a named job; to redrive, READ the dead topic and WRITE the queue's topics",
+                    request -> all(
+                            queue(READ, request.getQueue()),
+                            topics(
+                                    READ,
+                                    Stream.of(request.getDropJob(), request.getRetryJob())
+                                            .map(QueuePosition::getTopic)
+                                            .filter(name -> !name.isEmpty())))),
             Rpc.changing(
                     QueueServiceGrpc.getDeleteQueueMethod(),
                     "DELETE group",

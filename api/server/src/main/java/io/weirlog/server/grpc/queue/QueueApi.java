@@ -8,6 +8,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueueProblems;
@@ -77,6 +78,9 @@ public final class QueueApi {
                 .async(QueueServiceGrpc.getListQueuesMethod(), this::listQueues)
                 .async(QueueServiceGrpc.getSeekQueueMethod(), request -> queues.seek(request, readCheck()))
                 .async(QueueServiceGrpc.getKickQueueMethod(), this::kickQueue)
+                .async(
+                        QueueServiceGrpc.getControlQueueMethod(),
+                        _ -> ProblemException.failed(ServerProblems.unsupported("this broker cannot control queues")))
                 .async(QueueServiceGrpc.getDeleteQueueMethod(), request -> queues.delete(request.getQueue()))
                 .build();
     }
