@@ -16,6 +16,10 @@ import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.WorkRange;
+import io.weirlog.v1.WorkRequest;
+import io.weirlog.v1.WorkResponse;
 import java.util.List;
 
 /// The methods that carry records, with marshallers that keep record batches out of protobuf objects. On the wire they
@@ -74,6 +78,18 @@ public final class DataPlane {
 
     public MethodDescriptor<ConsumeRequest, Framed<ConsumeResponse>> consume() {
         return consume;
+    }
+
+    /// Returns the method `Work`. It is built on demand, so that producers and consumers load no classes of queues.
+    public static MethodDescriptor<WorkRequest, Framed<WorkResponse>> work(BufferSource buffers) {
+        var layout = FramedLayout.nested(
+                WorkResponse.parser(),
+                WorkResponse.RANGES_FIELD_NUMBER,
+                WorkRange.BATCHES_FIELD_NUMBER,
+                WorkResponse::getRangesList);
+        return QueueServiceGrpc.getWorkMethod().toBuilder(
+                        plain(WorkRequest.getDefaultInstance()), new FramedMarshaller<>(layout, buffers))
+                .build();
     }
 
     private static <M extends Message> MethodDescriptor.Marshaller<M> plain(M prototype) {
