@@ -103,6 +103,9 @@ public enum Feature {
     /// The metadata have a history with an identity, and recover when they went back (M5, M6).
     HISTORY(4, "Metadata that went back are noticed: ids and epochs do not repeat, and the brokers' logs are adopted."),
 
+    /// Queues store more state, which older coordinators would drop or fail to load.
+    QUEUE_CONTROLS(4, "Queues can be paused, retry failed jobs for hours, and account for every job."),
+
     /// A manifest of the archive may have gaps, which older versions cannot read.
     ARCHIVE_GAPS(4, "Archived records that the store has lost can be given up, without deleting the earlier ones."),
     /// The metadata keep the ids of the topics that were deleted last (M3).

@@ -17,6 +17,7 @@ public final class Topics {
 
     private final long metadataIndex;
     private final boolean recovering;
+    private final boolean queueControls;
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
 
@@ -34,13 +35,15 @@ public final class Topics {
     /// @param recovering whether the cluster recovers from metadata that went back, so that no offset may expire
     public Topics(long metadataIndex, Map<String, Topic> byName, boolean recovering) {
         this.recovering = recovering;
+        this.queueControls = false;
         this.metadataIndex = metadataIndex;
         this.byName = Collections.unmodifiableNavigableMap(new TreeMap<>(byName));
         this.names = new HashMap<>();
         this.byName.forEach((name, topic) -> names.put(topic.id(), name));
     }
 
-    private Topics(long metadataIndex, Topics same) {
+    private Topics(long metadataIndex, Topics same, boolean queueControls) {
+        this.queueControls = queueControls;
         this.metadataIndex = metadataIndex;
         this.byName = same.byName;
         this.recovering = same.recovering;
@@ -49,7 +52,16 @@ public final class Topics {
 
     /// The same topics at a later index: the metadata went on, and none of them has changed.
     public Topics at(long laterIndex) {
-        return new Topics(laterIndex, this);
+        return new Topics(laterIndex, this, queueControls);
+    }
+
+    public Topics withQueueControls(boolean enabled) {
+        return new Topics(metadataIndex, this, enabled);
+    }
+
+    /// Whether the cluster's feature level has `QUEUE_CONTROLS`.
+    public boolean hasQueueControls() {
+        return queueControls;
     }
 
     boolean isRecovering() {

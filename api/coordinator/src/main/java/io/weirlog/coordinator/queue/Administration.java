@@ -40,13 +40,25 @@ final class Administration {
                     : new QueueReply.Refused(
                             QueueError.QUEUE_EXISTS, "queue '%s' already exists".formatted(create.queue()));
         }
+        if (create.settings().needsControls() && !topics.hasQueueControls()) {
+            return Upgrade.NOT_YET;
+        }
         var added = Subscriptions.topicsOf(create.settings());
         long bytes = QueueMemory.fixedBytes(create.settings(), Subscriptions.partitionCount(added, topics));
         if (!shares.admits(create.user(), bytes)) {
             return exhausted(create.user(), bytes);
         }
         var meta = new QueueMeta(
-                create.incarnation(), create.user(), create.settings(), 0, 0, Totals.ZERO, 0, 0, List.of());
+                create.incarnation(),
+                create.user(),
+                create.settings(),
+                0,
+                0,
+                Totals.ZERO,
+                0,
+                0,
+                List.of(),
+                topics.hasQueueControls());
         var queue = new WorkQueue(create.queue(), meta, shares, rules);
         queues.put(queue.name(), queue);
         queue.store(meta.remembering(create.request(), 0), changes);
@@ -65,6 +77,9 @@ final class Administration {
         var problem = RequestChecks.problem(after);
         if (problem.isPresent()) {
             return RequestChecks.invalid(problem.get());
+        }
+        if (after.needsControls() && !queue.hasControls()) {
+            return Upgrade.NOT_YET;
         }
         if (after.ordered() != before.ordered() && queue.slots().records() > 0) {
             return RequestChecks.invalid("the order by key can change only while no job is open, and %d are"
@@ -118,12 +133,11 @@ final class Administration {
             var start = Optional.ofNullable(seek.starts().get(source.partition()))
                     .or(() -> seek.others().filter(_ -> !source.ofDeadTopic()));
             if (start.isPresent()) {
-                source.store(
-                        Cursor.starting(
-                                queue.nextSerial(),
-                                Subscriptions.absolute(start.get(), changes),
-                                source.cursor().totals()),
-                        changes);
+                var moved = Cursor.starting(
+                        queue.nextSerial(),
+                        Subscriptions.absolute(start.get(), changes),
+                        source.cursor().totals());
+                source.store(source.books().sought(moved, seek.restores()), changes);
                 queue.feed().restart(source, changes);
                 voided.addAll(source.slots());
             }

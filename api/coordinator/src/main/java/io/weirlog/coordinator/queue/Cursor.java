@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import java.util.List;
 import java.util.Optional;
 
 /// A queue's stored position in one partition. Each record before it is in a [Slot] or finished.
@@ -10,20 +11,40 @@ import java.util.Optional;
 ///
 /// @param generation changes with each seek. Slots of other generations and leases with lower numbers are void (Q5).
 /// @param unresolved present until the leader has found the start; `position` means nothing until then
-public record Cursor(long generation, long serial, Optional<Start> unresolved, Position position, Totals totals) {
+/// @param marks are empty below feature level 4
+public record Cursor(
+        long generation, long serial, Optional<Start> unresolved, Position position, Totals totals, Marks marks) {
+    /// @param repeatsBefore the offset from which a seek has moved the cursor back; otherwise 0
+    /// @param dropped the ascending offsets of jobs that an operator dropped while they had no slot
+    public record Marks(long repeatsBefore, List<Long> dropped) {
+        public static final Marks NONE = new Marks(0, List.of());
+
+        public Marks {
+            dropped = List.copyOf(dropped);
+        }
+    }
+
+    public Cursor(long generation, long serial, Optional<Start> unresolved, Position position, Totals totals) {
+        this(generation, serial, unresolved, position, totals, Marks.NONE);
+    }
+
     static Cursor starting(long generation, Start start, Totals totals) {
         return new Cursor(generation, generation, Optional.of(start), Position.at(0), totals);
     }
 
     Cursor at(Position moved) {
-        return new Cursor(generation, serial, Optional.empty(), moved, totals);
+        return new Cursor(generation, serial, Optional.empty(), moved, totals, marks);
     }
 
     Cursor withSerial(long last) {
-        return new Cursor(generation, last, unresolved, position, totals);
+        return new Cursor(generation, last, unresolved, position, totals, marks);
     }
 
     Cursor counting(Totals.Kind kind, long count) {
-        return new Cursor(generation, serial, unresolved, position, totals.plus(kind, count));
+        return with(totals.plus(kind, count), marks);
+    }
+
+    Cursor with(Totals newTotals, Marks newMarks) {
+        return new Cursor(generation, serial, unresolved, position, newTotals, newMarks);
     }
 }

@@ -92,9 +92,10 @@ final class Descriptions {
                 source.cursor().position().lastEpoch(),
                 ahead.end(),
                 source.backlog(),
-                source.cursor().totals(),
+                source.books().withUnread(),
                 oldest.stream().mapToLong(Slot.Span::timestampMillis).findFirst(),
-                source.trouble());
+                source.trouble(),
+                source.suspectRecords());
     }
 
     private static List<QueueDescription.Holder> holders(WorkQueue queue) {

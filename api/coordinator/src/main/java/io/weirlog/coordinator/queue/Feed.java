@@ -133,6 +133,7 @@ final class Feed {
         }
         var source = asking.get();
         expected.remove(source.partition());
+        source.books().offered(demand, offer, changes);
         switch (offer) {
             case Offer.Records records
             when RequestChecks.answers(demand, records) -> accept(source, demand, records, changes);
@@ -171,14 +172,18 @@ final class Feed {
             long gaps = source.lookahead().dropDeleted(source.offset(), logStart);
             source.count(Totals.Kind.SKIPPED, gaps, changes);
             source.count(
-                    source.ofDeadTopic() ? Totals.Kind.SKIPPED : Totals.Kind.GONE,
+                    source.ofDeadTopic() ? Totals.Kind.SKIPPED : Totals.Kind.GONE_BY_RETENTION,
                     logStart - source.offset() - gaps,
                     changes);
             source.store(source.cursor().at(Position.at(logStart)), changes);
         }
         for (var open : source.slots(0, logStart)) {
             if (!open.slot().isHeld()) {
-                queue.settling().finish(queue.slots().carve(open, 0, logStart, changes), Totals.Kind.GONE, changes);
+                queue.settling()
+                        .finish(
+                                queue.slots().carve(open, 0, logStart, changes),
+                                Totals.Kind.GONE_BY_RETENTION,
+                                changes);
                 changes.mayEndPart();
             }
         }
@@ -195,7 +200,7 @@ final class Feed {
         } else {
             long unread =
                     ahead.recordsAfter(Math.max(source.offset(), leader.end().value()));
-            source.count(Totals.Kind.GONE, source.ofDeadTopic() ? 0 : unread, changes);
+            source.books().truncatedUnread(source.ofDeadTopic() ? 0 : unread, changes);
             // With offers left, the answer concerns their end. The next demand validates the cursor itself.
             if (ahead.isEmpty()) {
                 rewind(source, cursor.position().truncated(leader), changes);
@@ -210,7 +215,9 @@ final class Feed {
             lost.add(queue.slots().carve(open, position.offset(), Long.MAX_VALUE, changes));
         }
         long records = lost.stream().mapToLong(OpenSlot::count).sum();
-        source.store(source.cursor().at(position).counting(Totals.Kind.GONE, records), changes);
+        source.store(
+                source.cursor().at(position).counting(source.books().stored(Totals.Kind.GONE_BY_TRUNCATION), records),
+                changes);
         queue.slots().freeVoid(lost, changes);
     }
 }

@@ -10,6 +10,7 @@ import io.weirlog.common.TopicPartition;
 /// @param epoch the leader epoch of their batches
 /// @param attempt counts deliveries from 1; for dying records, the deliveries that were made
 /// @param bytes an estimate from the sizes of their batches
+/// @param suspect whether the record may have crashed a worker; it is then the only one of its take
 public record LeasedRange(
         Claim.Lease lease,
         TopicPartition partition,
@@ -17,7 +18,19 @@ public record LeasedRange(
         int count,
         LeaderEpoch epoch,
         int attempt,
-        long bytes) {
+        long bytes,
+        boolean suspect) {
+    public LeasedRange(
+            Claim.Lease lease,
+            TopicPartition partition,
+            Offset start,
+            int count,
+            LeaderEpoch epoch,
+            int attempt,
+            long bytes) {
+        this(lease, partition, start, count, epoch, attempt, bytes, false);
+    }
+
     public Offset end() {
         return start.plus(count);
     }

@@ -73,6 +73,19 @@ final class Lookahead {
         return records + recordsAfter(Math.max(cursor, next));
     }
 
+    /// The jobs from the cursor up to `limit`, counted as in [#unread].
+    long unreadBefore(long cursor, long limit) {
+        long jobs = Math.max(0, limit - Math.max(cursor, next));
+        for (var run : runs) {
+            long from = Math.max(cursor, run.start().value());
+            if (from >= limit) {
+                break;
+            }
+            jobs += Math.min(limit, run.end().value()) - from;
+        }
+        return jobs;
+    }
+
     /// Drops the records before `logStart`, and returns how many offsets from the cursor up to there are known to have
     /// had no job.
     long dropDeleted(long cursor, long logStart) {

@@ -73,6 +73,7 @@ public record QueueDescription(
     /// @param end the high watermark; empty until the leader has reported it
     /// @param oldestMillis the timestamp of the first unfinished record's batch
     /// @param trouble present while the leader cannot be asked, or a job cannot be read
+    /// @param suspects open records that run alone, because they may have crashed a worker
     public record Partition(
             String topic,
             TopicPartition partition,
@@ -84,7 +85,8 @@ public record QueueDescription(
             Backlog backlog,
             Totals totals,
             OptionalLong oldestMillis,
-            Optional<Trouble> trouble) {}
+            Optional<Trouble> trouble,
+            long suspects) {}
 
     public record Trouble(String why, long sinceWallMillis) {}
 

@@ -118,6 +118,9 @@ public final class QueueMachine {
         }
         for (var queue : queues.values()) {
             Subscriptions.follow(queue, topics, changes);
+            if (topics.hasQueueControls() && !queue.hasControls()) {
+                Upgrade.raise(queue, topics, changes);
+            }
             advance(queue, changes);
         }
     }
@@ -196,6 +199,7 @@ public final class QueueMachine {
             case QueueRequest.Describe _ -> changes.reply(number, Descriptions.describe(queue, topics));
             case QueueRequest.Alter alter -> changes.reply(number, administration.alter(queue, alter, topics, changes));
             case QueueRequest.Seek seek -> changes.reply(number, administration.seek(queue, seek, topics, changes));
+            case QueueRequest.Control control -> changes.reply(number, JobControls.apply(queue, control, changes));
             case QueueRequest.Kick kick -> changes.reply(number, administration.kick(queue, kick, changes));
         }
         advance(queue, changes);

@@ -13,6 +13,7 @@ import java.util.UUID;
 /// @param letters dead letters that were copied and not kicked
 /// @param kicks records of the dead topic that the queue may still open
 /// @param requests the latest administrative requests, the oldest first
+/// @param controls whether the queue works at feature level 4 or later
 public record QueueMeta(
         long incarnation,
         String user,
@@ -22,10 +23,11 @@ public record QueueMeta(
         Totals formerTotals,
         long letters,
         long kicks,
-        List<Applied> requests) {
+        List<Applied> requests,
+        boolean controls) {
     private static final int REQUESTS_MAX = 16;
 
-    /// @param kicked the reply to a kick; otherwise 0
+    /// @param kicked the number of jobs in the reply to a kick or a control; otherwise 0
     public record Applied(UUID request, long kicked) {}
 
     public QueueMeta {
@@ -40,20 +42,45 @@ public record QueueMeta(
         var latest =
                 new ArrayList<>(requests.subList(Math.max(0, requests.size() + 1 - REQUESTS_MAX), requests.size()));
         latest.add(new Applied(request, kicked));
-        return new QueueMeta(incarnation, user, settings, metadataIndex, serial, formerTotals, letters, kicks, latest);
+        return new QueueMeta(
+                incarnation, user, settings, metadataIndex, serial, formerTotals, letters, kicks, latest, controls);
     }
 
     QueueMeta with(QueueSettings changed) {
-        return new QueueMeta(incarnation, user, changed, metadataIndex, serial, formerTotals, letters, kicks, requests);
+        return new QueueMeta(
+                incarnation, user, changed, metadataIndex, serial, formerTotals, letters, kicks, requests, controls);
+    }
+
+    QueueMeta withControls() {
+        return new QueueMeta(
+                incarnation, user, settings, metadataIndex, serial, formerTotals, letters, kicks, requests, true);
     }
 
     QueueMeta withLetters(long newLetters, long newKicks) {
         return new QueueMeta(
-                incarnation, user, settings, metadataIndex, serial, formerTotals, newLetters, newKicks, requests);
+                incarnation,
+                user,
+                settings,
+                metadataIndex,
+                serial,
+                formerTotals,
+                newLetters,
+                newKicks,
+                requests,
+                controls);
     }
 
     QueueMeta afterCursorsChanged(long index, long lastSerial, Totals removed) {
         return new QueueMeta(
-                incarnation, user, settings, index, lastSerial, formerTotals.plus(removed), letters, kicks, requests);
+                incarnation,
+                user,
+                settings,
+                index,
+                lastSerial,
+                formerTotals.plus(removed),
+                letters,
+                kicks,
+                requests,
+                controls);
     }
 }

@@ -16,6 +16,9 @@ public sealed interface QueueReply {
     /// @param count the dead letters that will be read again
     record Kicked(long count) implements QueueReply {}
 
+    /// @param jobs the jobs that the action has changed
+    record Controlled(long jobs) implements QueueReply {}
+
     /// @param outcomes one for each settlement
     /// @param ranges by priority, and ascending within a partition; empty if the wait ended without records
     /// @param expectsOffers whether a leader has yet to report records that may exist already

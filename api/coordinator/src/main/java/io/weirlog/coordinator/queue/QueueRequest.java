@@ -51,8 +51,28 @@ public sealed interface QueueRequest {
     /// [QueueReply.Described].
     ///
     /// @param others applies to all partitions that `starts` does not name, except those of the dead topic
-    record Seek(String queue, UUID request, Map<TopicPartition, Start> starts, Optional<Start> others)
-            implements ToQueue {}
+    /// @param restores whether the positions come from a checkpoint, so that the records before them were finished
+    record Seek(String queue, UUID request, Map<TopicPartition, Start> starts, Optional<Start> others, boolean restores)
+            implements ToQueue {
+        public Seek(String queue, UUID request, Map<TopicPartition, Start> starts, Optional<Start> others) {
+            this(queue, request, starts, others, false);
+        }
+    }
+
+    /// Applies an operator's action. Needs feature level 4. Replies [QueueReply.Controlled].
+    record Control(String queue, UUID request, Action action) implements ToQueue {}
+
+    sealed interface Action {
+        record SetPaused(boolean paused) implements Action {}
+
+        /// Counts an unfinished job as gone, and voids its receipt.
+        record DropJob(TopicPartition partition, Offset offset) implements Action {}
+
+        /// Ends the wait of a job for its retry.
+        record RetryJob(TopicPartition partition, Offset offset) implements Action {}
+
+        record RetryAll() implements Action {}
+    }
 
     /// Lets the queue read up to `count` more of its dead letters, as new jobs. Replies [QueueReply.Kicked].
     record Kick(String queue, UUID request, long count) implements ToQueue {}
@@ -76,13 +96,29 @@ public sealed interface QueueRequest {
     /// @param leaseMillis empty for the queue's setting
     /// @param partitions if present, only records of these
     /// @param wholeBatches whether both limits may be exceeded to finish a batch (Kafka's `batch_optimized`)
+    /// @param withoutSuspects whether to pass over the records that must run alone
     record Wish(
             int jobsMax,
             long bytesMax,
             long waitMillis,
             OptionalLong leaseMillis,
             Optional<Set<TopicPartition>> partitions,
-            boolean wholeBatches) {
+            boolean wholeBatches,
+            boolean withoutSuspects) {
+        public Wish(
+                int jobsMax,
+                long bytesMax,
+                long waitMillis,
+                OptionalLong leaseMillis,
+                Optional<Set<TopicPartition>> partitions,
+                boolean wholeBatches) {
+            this(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, false);
+        }
+
+        public Wish passingSuspects(boolean passes) {
+            return new Wish(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, passes);
+        }
+
         public static Wish of(int jobsMax, long bytesMax, long waitMillis) {
             return new Wish(jobsMax, bytesMax, waitMillis, OptionalLong.empty(), Optional.empty(), false);
         }

@@ -18,6 +18,9 @@ import java.util.TreeMap;
 /// @param committedOnly whether aborted and undecided records are left out
 /// @param deadTopic receives dead records; without it they are only counted
 /// @param labels stored for the protocols, such as the group configs of Kafka; the machine does not read them
+/// @param paused whether workers get no leases
+/// @param crashesMax a record dies when this many deliveries in a row have ended without a report; 0 for no limit
+/// @param jitter whether each backoff is shortened by up to a half
 public record QueueSettings(
         Map<String, Integer> topics,
         Start start,
@@ -29,9 +32,25 @@ public record QueueSettings(
         boolean ordered,
         boolean committedOnly,
         Optional<String> deadTopic,
-        Map<String, String> labels) {
+        Map<String, String> labels,
+        boolean paused,
+        int crashesMax,
+        boolean jitter) {
     public static final QueueSettings DEFAULT = new QueueSettings(
-            Map.of(), Start.EARLIEST, 30_000, 5, 1000, 300_000, 100_000, false, true, Optional.empty(), Map.of());
+            Map.of(),
+            Start.EARLIEST,
+            30_000,
+            5,
+            1000,
+            300_000,
+            100_000,
+            false,
+            true,
+            Optional.empty(),
+            Map.of(),
+            false,
+            0,
+            false);
 
     public QueueSettings {
         topics = Collections.unmodifiableMap(new TreeMap<>(topics));
@@ -46,6 +65,11 @@ public record QueueSettings(
     /// Returns why the machine would refuse these settings for any queue.
     public Optional<String> problem() {
         return RequestChecks.problem(this);
+    }
+
+    /// Whether these settings need feature level 4.
+    public boolean needsControls() {
+        return paused || crashesMax != 0 || jitter;
     }
 
     public Builder toBuilder() {
@@ -65,6 +89,9 @@ public record QueueSettings(
         private boolean committedOnly;
         private Optional<String> deadTopic;
         private Map<String, String> labels;
+        private boolean paused;
+        private int crashesMax;
+        private boolean jitter;
 
         private Builder(QueueSettings from) {
             topics = from.topics;
@@ -78,6 +105,9 @@ public record QueueSettings(
             committedOnly = from.committedOnly;
             deadTopic = from.deadTopic;
             labels = from.labels;
+            paused = from.paused;
+            crashesMax = from.crashesMax;
+            jitter = from.jitter;
         }
 
         public Builder topics(Map<String, Integer> value) {
@@ -135,6 +165,21 @@ public record QueueSettings(
             return this;
         }
 
+        public Builder paused(boolean value) {
+            paused = value;
+            return this;
+        }
+
+        public Builder crashesMax(int value) {
+            crashesMax = value;
+            return this;
+        }
+
+        public Builder jitter(boolean value) {
+            jitter = value;
+            return this;
+        }
+
         public QueueSettings build() {
             return new QueueSettings(
                     topics,
@@ -147,7 +192,10 @@ public record QueueSettings(
                     ordered,
                     committedOnly,
                     deadTopic,
-                    labels);
+                    labels,
+                    paused,
+                    crashesMax,
+                    jitter);
         }
     }
 }

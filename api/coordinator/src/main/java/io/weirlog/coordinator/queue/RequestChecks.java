@@ -69,6 +69,7 @@ final class RequestChecks {
                 seek.others().ifPresent(this::start);
             }
             case QueueRequest.Kick kick -> positive("the number of jobs to kick", kick.count());
+            case QueueRequest.Control control -> action(control.action());
             case QueueRequest.Take take -> {
                 within("the length of a worker's name", take.holder().length(), 0, QueueLimits.HOLDER_CHARS_MAX);
                 amounts(
@@ -106,6 +107,10 @@ final class RequestChecks {
         start(settings.start());
         lease(settings.leaseMillis());
         within("the limit of attempts", settings.attemptsMax(), 1, QueueLimits.ATTEMPTS_MAX);
+        if (settings.crashesMax() != 0) {
+            // The first crash may be the fault of another job of that worker.
+            within("the limit of crashes", settings.crashesMax(), 2, QueueLimits.ATTEMPTS_MAX);
+        }
         within("the backoff in milliseconds", settings.backoffMillis(), 0, QueueLimits.RETRY_MILLIS_MAX);
         within("the longest backoff in milliseconds", settings.backoffMillisMax(), 0, QueueLimits.RETRY_MILLIS_MAX);
         within("the limit of open jobs", settings.openMax(), 1, QueueLimits.OPEN_MAX);
@@ -120,6 +125,15 @@ final class RequestChecks {
         if (name.isEmpty() || name.length() > QueueLimits.NAME_CHARS_MAX) {
             within("the length of a " + of + "'s name", name.length(), 1, QueueLimits.NAME_CHARS_MAX);
         }
+    }
+
+    private void action(QueueRequest.Action action) {
+        long offset = switch (action) {
+            case QueueRequest.Action.DropJob drop -> drop.offset().value();
+            case QueueRequest.Action.RetryJob retry -> retry.offset().value();
+            case QueueRequest.Action.SetPaused _, QueueRequest.Action.RetryAll _ -> 0;
+        };
+        within("the offset of a job", offset, 0, Long.MAX_VALUE - 1);
     }
 
     private void start(Start start) {
@@ -150,7 +164,12 @@ final class RequestChecks {
                         0,
                         QueueLimits.RETRY_MILLIS_MAX);
             case Verdict.Extend extend -> extend.millis().ifPresent(this::lease);
-            case Verdict.Done _, Verdict.Bury _, Verdict.GiveBack _, Verdict.Unreadable _, Verdict.Gone _ -> {}
+            case Verdict.Done _,
+                    Verdict.Lost _,
+                    Verdict.Bury _,
+                    Verdict.GiveBack _,
+                    Verdict.Unreadable _,
+                    Verdict.Gone _ -> {}
         }
     }
 

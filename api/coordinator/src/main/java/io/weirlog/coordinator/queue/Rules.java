@@ -15,7 +15,8 @@ class Rules {
 
     /// Q6: the limit may have been lowered below the attempts made (nats-server 7148).
     boolean isExhausted(Slot slot, QueueSettings settings) {
-        return slot.attempts() >= settings.attemptsMax();
+        return slot.attempts() >= settings.attemptsMax()
+                || (settings.crashesMax() > 0 && slot.crashes() >= settings.crashesMax());
     }
 
     /// Q10: the limit counts open records in every state (KAFKA-19555).

@@ -9,10 +9,6 @@ import java.util.OptionalLong;
 ///
 /// It visits the sources by priority. In each it takes the ready records first, and then opens offered ones.
 final class Selection {
-    /// A record that has failed this often, or in half of its attempts, is delivered alone. If it crashes its worker,
-    /// no other record then loses an attempt.
-    private static final int SHARED_ATTEMPTS_MAX = 3;
-
     private final WorkQueue queue;
     private final QueueRequest.Take take;
     private final Slot.Lease lease;
@@ -27,7 +23,12 @@ final class Selection {
         this.queue = queue;
         this.take = take;
         this.changes = changes;
-        this.lease = new Slot.Lease(take.request(), take.holder(), leaseMillis, false);
+        this.lease = new Slot.Lease(
+                take.request(),
+                take.holder(),
+                leaseMillis,
+                false,
+                queue.hasControls() ? OptionalLong.of(changes.wallMillis()) : OptionalLong.empty());
         this.jobsLeft = Math.min(take.wish().jobsMax(), QueueLimits.JOBS_MAX);
         this.bytesLeft = take.wish().bytesMax();
         this.room = queue.room();
@@ -68,11 +69,10 @@ final class Selection {
     }
 
     private void leaseReady(Source source) {
-        int sharedAttempts =
-                Math.min(SHARED_ATTEMPTS_MAX, Math.ceilDiv(queue.settings().attemptsMax(), 2));
-        for (var next = source.firstReady(); next.isPresent() && jobsLeft > 0; next = source.firstReady()) {
+        boolean passes = take.wish().withoutSuspects();
+        for (var next = source.firstReady(passes); next.isPresent() && jobsLeft > 0; next = source.firstReady(passes)) {
             var open = next.get();
-            if (open.slot().attempts() >= sharedAttempts) {
+            if (Attempts.runsAlone(open.slot(), queue)) {
                 jobsLeft = isEmpty ? 1 : 0;
             }
             long count = reserve(open.span(), open.count(), false);
@@ -160,6 +160,13 @@ final class Selection {
     }
 
     private void grant(OpenSlot open) {
-        ranges.add(queue.lease(open, lease, OptionalLong.of(take.call()), changes));
+        var joined = ranges.isEmpty()
+                ? Optional.<LeasedRange>empty()
+                : Attempts.join(queue, ranges.getLast(), open, changes);
+        if (joined.isPresent()) {
+            ranges.set(ranges.size() - 1, joined.get());
+        } else {
+            ranges.add(queue.lease(open, lease, OptionalLong.of(take.call()), changes));
+        }
     }
 }

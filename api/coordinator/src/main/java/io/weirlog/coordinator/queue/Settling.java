@@ -28,7 +28,7 @@ final class Settling {
             var joined = join(adjacent);
             if (repeated && joined.claim() instanceof Claim.Holder) {
                 outcomes.addAll(Collections.nCopies(adjacent.size(), Outcome.ALREADY_SETTLED));
-            } else if (adjacent.size() > 1 && outcome(joined, slotsOf(joined)) == Outcome.SETTLED) {
+            } else if (adjacent.size() > 1 && outcome(joined, slotsOf(joined), changes) == Outcome.SETTLED) {
                 outcomes.addAll(Collections.nCopies(adjacent.size(), settle(joined, changes)));
             } else {
                 adjacent.forEach(each -> outcomes.add(settle(each, changes)));
@@ -39,10 +39,10 @@ final class Settling {
 
     private Outcome settle(Settlement settlement, Changes changes) {
         var slots = slotsOf(settlement);
-        var outcome = outcome(settlement, slots);
+        var outcome = outcome(settlement, slots, changes);
         if (outcome == Outcome.SETTLED || settlement.claim() instanceof Claim.Lease) {
             for (var open : slots) {
-                if (outcome(settlement.claim(), open.slot()) == Outcome.SETTLED) {
+                if (outcome(settlement, open.slot(), changes) == Outcome.SETTLED) {
                     apply(
                             queue.slots().carve(open, settlement.start().value(), settlement.end(), changes),
                             settlement.verdict(),
@@ -97,13 +97,20 @@ final class Settling {
         return covered == settlement.count();
     }
 
-    private Outcome outcome(Settlement settlement, List<OpenSlot> slots) {
+    private Outcome outcome(Settlement settlement, List<OpenSlot> slots, Changes changes) {
         var worst = covers(slots, settlement) ? Outcome.SETTLED : outcomeWithoutSlot(settlement);
         for (var open : slots) {
-            var each = outcome(settlement.claim(), open.slot());
+            var each = outcome(settlement, open.slot(), changes);
             worst = each.compareTo(worst) > 0 ? each : worst;
         }
         return worst;
+    }
+
+    private Outcome outcome(Settlement settlement, Slot slot, Changes changes) {
+        var outcome = outcome(settlement.claim(), slot);
+        return outcome == Outcome.SETTLED && Attempts.isHeldTooLong(slot, settlement.verdict(), changes)
+                ? Outcome.STALE
+                : outcome;
     }
 
     /// The outcome that a settlement of this slot would have.
@@ -149,8 +156,10 @@ final class Settling {
         }
         switch (verdict) {
             case Verdict.Done _ -> complete(open, changes);
-            case Verdict.Gone _ -> finish(open, Totals.Kind.GONE, changes);
-            case Verdict.Retry retry -> retry(open, slot, retry, changes);
+            case Verdict.Gone _ -> open.source().books().missing(open, changes);
+            case Verdict.Retry retry -> retry(open, slot.withCrashes(0), retry, changes);
+            case Verdict.Lost(var reason) ->
+                retry(open, Attempts.crashed(slot, queue), new Verdict.Retry(OptionalLong.of(0), reason), changes);
             case Verdict.Bury(var reason) ->
                 die(open, slot.settled(Slot.READY, slot.attempts()), new Death(Death.Cause.BURIED, reason), changes);
             case Verdict.GiveBack _ ->
@@ -164,11 +173,10 @@ final class Settling {
                 queue.takes().pause(open.source(), changes);
                 apply(open, Verdict.GIVE_BACK, changes);
             }
-            case Verdict.Extend(var wished) -> {
+            case Verdict.Extend(var wished, var _) -> {
                 long millis = wished.orElse(lease.millis());
                 // Only a longer time is stored: a new coordinator starts the stored time again.
-                var longest = new Slot.Lease(
-                        lease.request(), lease.holder(), Math.max(millis, lease.millis()), lease.ofMover());
+                var longest = lease.lastingAtLeast(millis);
                 queue.slots()
                         .replace(
                                 open,
@@ -201,7 +209,9 @@ final class Settling {
         if (!open.lease().ofMover()) {
             open.source().count(Totals.Kind.RETRIED, open.count(), changes);
         }
-        long millis = retry.afterMillis().orElse(queue.settings().backoffMillisAfter(slot.attempts()));
+        long millis = retry.afterMillis()
+                .orElse(Attempts.backoffMillis(
+                        queue.settings(), slot.attempts(), open.lease().request(), changes.wallMillis()));
         var state = millis == 0 ? Slot.READY : new Slot.Waiting(changes.wallMillis() + millis, millis);
         release(
                 open,
@@ -245,10 +255,12 @@ final class Settling {
                 return;
             }
             var open = due.get();
+            var slot = open.slot();
             if (open.slot().isHeld() && !open.lease().ofMover()) {
                 open.source().count(Totals.Kind.EXPIRED, open.count(), changes);
+                slot = Attempts.crashed(slot, queue);
             }
-            release(open, open.slot().in(Slot.READY), EXPIRED, changes);
+            release(open, slot.in(Slot.READY), EXPIRED, changes);
             changes.mayEndPart();
         }
     }

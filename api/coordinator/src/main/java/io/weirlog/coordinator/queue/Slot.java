@@ -4,6 +4,7 @@ import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /// Consecutive open records in one state.
@@ -24,6 +25,7 @@ import java.util.UUID;
 /// @param lease the lease whose receipts are valid; an expired one stays until the next replaces it
 /// @param lastLease the number of the latest lease, also after it was settled; 0 before the first
 /// @param death present if the records are dying
+/// @param crashes the deliveries in a row that ended without a report; see [Attempts]
 public record Slot(
         int number,
         Span span,
@@ -31,7 +33,8 @@ public record Slot(
         int attempts,
         Optional<Lease> lease,
         long lastLease,
-        Optional<Death> death) {
+        Optional<Death> death,
+        int crashes) {
     /// The records of a slot.
     ///
     /// @param generation of the partition's cursor
@@ -61,7 +64,16 @@ public record Slot(
     }
 
     /// @param millis the time that a new coordinator gives the lease
-    public record Lease(UUID request, String holder, long millis, boolean ofMover) {}
+    /// @param deliveredWallMillis when a worker got the lease; empty below feature level 4
+    public record Lease(UUID request, String holder, long millis, boolean ofMover, OptionalLong deliveredWallMillis) {
+        public Lease(UUID request, String holder, long millis, boolean ofMover) {
+            this(request, holder, millis, ofMover, OptionalLong.empty());
+        }
+
+        Lease lastingAtLeast(long millisMin) {
+            return new Lease(request, holder, Math.max(millis, millisMin), ofMover, deliveredWallMillis);
+        }
+    }
 
     public sealed interface State {}
 
@@ -86,36 +98,72 @@ public record Slot(
                 lastLease);
     }
 
+    public Slot(
+            int number,
+            Span span,
+            State state,
+            int attempts,
+            Optional<Lease> lease,
+            long lastLease,
+            Optional<Death> death) {
+        this(number, span, state, attempts, lease, lastLease, death, 0);
+    }
+
+    /// Whether the records may have crashed a worker. Each of them is then delivered alone.
+    boolean isSuspect() {
+        return crashes > 0 && death.isEmpty();
+    }
+
+    Slot withCrashes(int count) {
+        return new Slot(number, span, state, attempts, lease, lastLease, death, count);
+    }
+
     /// Whether a worker, a mover or a transaction has the records.
     boolean isHeld() {
         return state instanceof Leased || state instanceof Pending;
     }
 
     Slot with(int newNumber, Span newSpan) {
-        return new Slot(newNumber, newSpan, state, attempts, lease, lastLease, death);
+        return new Slot(newNumber, newSpan, state, attempts, lease, lastLease, death, crashes);
     }
 
     Slot in(State next) {
-        return new Slot(number, span, next, attempts, lease, lastLease, death);
+        return new Slot(number, span, next, attempts, lease, lastLease, death, crashes);
     }
 
     Slot leased(long leaseNumber, Lease to) {
         return new Slot(
-                number, span, LEASED, to.ofMover() ? attempts : attempts + 1, Optional.of(to), leaseNumber, death);
+                number,
+                span,
+                LEASED,
+                to.ofMover() ? attempts : attempts + 1,
+                Optional.of(to),
+                leaseNumber,
+                death,
+                crashes);
     }
 
     /// Continues the lease. A worker that reports after its last attempt has expired saves the records from dying.
     Slot resumed(Lease as) {
+        // A late report shows that the expiry was no crash.
+        int counted = isHeld() || as.ofMover() ? crashes : Math.max(0, crashes - 1);
         return new Slot(
-                number, span, LEASED, attempts, Optional.of(as), lastLease, as.ofMover() ? death : Optional.empty());
+                number,
+                span,
+                LEASED,
+                attempts,
+                Optional.of(as),
+                lastLease,
+                as.ofMover() ? death : Optional.empty(),
+                counted);
     }
 
     /// Ends the lease, so that its receipts no longer count.
     Slot settled(State next, int countedAttempts) {
-        return new Slot(number, span, next, countedAttempts, Optional.empty(), lastLease, death);
+        return new Slot(number, span, next, countedAttempts, Optional.empty(), lastLease, death, crashes);
     }
 
     Slot dying(Death of) {
-        return new Slot(number, span, READY, attempts, lease, lastLease, Optional.of(of));
+        return new Slot(number, span, READY, attempts, lease, lastLease, Optional.of(of), crashes);
     }
 }

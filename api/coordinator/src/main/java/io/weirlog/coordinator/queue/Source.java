@@ -37,8 +37,12 @@ final class Source {
 
     private final NavigableMap<Long, OpenSlot> slots = new TreeMap<>();
     private final NavigableMap<Long, OpenSlot> ready = new TreeMap<>();
+    /// The ready slots that must run alone; they are not in `ready`.
+    private final NavigableMap<Long, OpenSlot> suspects = new TreeMap<>();
+
     private final NavigableSet<Slot.Span> keyed = new TreeSet<>(BY_KEY);
     private final Lookahead lookahead;
+    private final Books books;
     private Cursor cursor;
     private int priority;
     private long turn;
@@ -49,6 +53,7 @@ final class Source {
     private long waitingRecords;
     private long pendingRecords;
     private long dyingRecords;
+    private long suspectRecords;
 
     /// The first job that a broker failed to read. Offers need only headers, so they do not show damaged records.
     private Optional<FailedRead> failedRead = Optional.empty();
@@ -62,6 +67,7 @@ final class Source {
         this.rules = queue.rules();
         this.candidates = queue.candidates();
         this.lookahead = new Lookahead(queue.memory());
+        this.books = new Books(queue, this);
     }
 
     TopicPartition partition() {
@@ -79,6 +85,14 @@ final class Source {
 
     Lookahead lookahead() {
         return lookahead;
+    }
+
+    Books books() {
+        return books;
+    }
+
+    long suspectRecords() {
+        return suspectRecords;
     }
 
     int priority() {
@@ -104,13 +118,13 @@ final class Source {
     }
 
     void store(Cursor changed, Changes changes) {
-        cursor = changed;
-        changes.put(new QueueRecord.CursorChanged(queue, partition, changed));
+        cursor = books.withIntake(cursor, changed);
+        changes.put(new QueueRecord.CursorChanged(queue, partition, cursor));
     }
 
     void count(Totals.Kind kind, long records, Changes changes) {
         if (records > 0) {
-            store(cursor.counting(kind, records), changes);
+            store(cursor.counting(books.stored(kind), records), changes);
         }
     }
 
@@ -130,7 +144,17 @@ final class Source {
     }
 
     Optional<OpenSlot> firstReady() {
-        return Optional.ofNullable(ready.firstEntry()).map(Map.Entry::getValue);
+        return firstReady(false);
+    }
+
+    Optional<OpenSlot> firstReady(boolean withoutSuspects) {
+        boolean suspect =
+                !withoutSuspects && !suspects.isEmpty() && (ready.isEmpty() || suspects.firstKey() < ready.firstKey());
+        return Optional.ofNullable((suspect ? suspects : ready).firstEntry()).map(Map.Entry::getValue);
+    }
+
+    private NavigableMap<Long, OpenSlot> readyIndex(OpenSlot open) {
+        return open.slot().isSuspect() ? suspects : ready;
     }
 
     /// Returns a copy of the slots that have records between the offsets, ascending.
@@ -179,7 +203,7 @@ final class Source {
         } else {
             slots.remove(open.start());
             keyed.remove(open.span());
-            if (ready.remove(open.start()) != null) {
+            if (readyIndex(open).remove(open.start()) != null) {
                 readyRecords -= open.count();
             }
         }
@@ -191,7 +215,7 @@ final class Source {
         if (slot.state() instanceof Slot.Ready
                 && slot.death().isEmpty()
                 && !rules.isBlocked(slot, this)
-                && ready.put(open.start(), open) == null) {
+                && readyIndex(open).put(open.start(), open) == null) {
             readyRecords += open.count();
             candidates.add(this);
         }
@@ -202,6 +226,7 @@ final class Source {
             dyingRecords += records;
             return;
         }
+        suspectRecords += slot.isSuspect() ? records : 0;
         switch (slot.state()) {
             case Slot.Ready _ -> readyOrBlockedRecords += records;
             case Slot.Leased _ -> leasedRecords += records;

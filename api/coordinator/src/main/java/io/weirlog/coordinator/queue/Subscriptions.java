@@ -104,9 +104,7 @@ final class Subscriptions {
 
     private static void remove(WorkQueue queue, Source source, Topics topics, Changes changes) {
         boolean deleted = topics.name(source.partition().topicId()).isEmpty();
-        var totals = source.cursor()
-                .totals()
-                .plus(Totals.Kind.GONE, deleted ? source.backlog().lag() : 0);
+        var totals = source.books().closed(deleted);
         queue.store(queue.meta().afterCursorsChanged(topics.metadataIndex(), queue.serial(), totals), changes);
         queue.remove(source, changes);
     }

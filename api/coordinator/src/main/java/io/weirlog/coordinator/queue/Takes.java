@@ -105,13 +105,17 @@ final class Takes {
     void serve(Changes changes) {
         pauses.due(changes.nowMillis()).forEach(pauses::remove);
         for (var line = waiting.values().iterator();
-                line.hasNext() && !queue.candidates().isEmpty(); ) {
+                line.hasNext()
+                        && !queue.settings().paused()
+                        && !queue.candidates().isEmpty(); ) {
             var waiter = line.next();
-            var ranges = Selection.lease(queue, waiter.take(), leaseMillis(waiter), changes);
+            var ranges = JobControls.withoutDropped(
+                    queue, () -> Selection.lease(queue, waiter.take(), leaseMillis(waiter), changes), changes);
             if (!ranges.isEmpty()) {
                 line.remove();
                 answer(waiter, ranges, changes);
-            } else if (waiter.take().wish().partitions().isEmpty()) {
+            } else if (waiter.take().wish().partitions().isEmpty()
+                    && !waiter.take().wish().withoutSuspects()) {
                 break; // No partition has a record for the takes behind it either.
             }
         }

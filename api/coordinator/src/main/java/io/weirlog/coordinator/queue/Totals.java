@@ -3,31 +3,108 @@ package io.weirlog.coordinator.queue;
 /// Counts the outcomes of records since the queue was created.
 ///
 /// @param dead buried or out of attempts, with or without a dead letter
-/// @param gone lost before they were finished: to retention, truncation, compaction or the deletion of their topic
-/// @param skipped offsets without a job: markers, aborted records, and records compacted before the queue came to them
+/// @param gone removed before they were finished
+/// @param skipped offsets without a job, such as markers and aborted records
 /// @param retried attempts that a worker reported as failed
 /// @param expired attempts whose lease ran out
-public record Totals(long done, long dead, long gone, long skipped, long retried, long expired) {
+/// @param goneBy the parts of `gone`. Records that went below feature level 4 are in none.
+/// @param intake is zero below feature level 4
+public record Totals(
+        long done, long dead, long gone, long skipped, long retried, long expired, GoneBy goneBy, Intake intake) {
     public static final Totals ZERO = new Totals(0, 0, 0, 0, 0, 0);
+
+    /// @param compaction also counts the holes that were left by skipping damaged records
+    /// @param operator dropped singly, or with a topic that was removed from the queue
+    /// @param deletion of their topic
+    public record GoneBy(long retention, long compaction, long seek, long operator, long truncation, long deletion) {
+        public static final GoneBy ZERO = new GoneBy(0, 0, 0, 0, 0, 0);
+
+        GoneBy plus(GoneBy that) {
+            return new GoneBy(
+                    retention + that.retention,
+                    compaction + that.compaction,
+                    seek + that.seek,
+                    operator + that.operator,
+                    truncation + that.truncation,
+                    deletion + that.deletion);
+        }
+    }
+
+    /// The jobs that have entered the queue; see [Books].
+    ///
+    /// @param repeated by a seek back
+    public record Intake(long put, long repeated, long kicked) {
+        public static final Intake ZERO = new Intake(0, 0, 0);
+
+        public long sum() {
+            return put + repeated + kicked;
+        }
+
+        Intake plus(Intake that) {
+            return new Intake(put + that.put, repeated + that.repeated, kicked + that.kicked);
+        }
+    }
 
     enum Kind {
         DONE,
         DEAD,
+        /// The reason is not stored below feature level 4.
         GONE,
+        GONE_BY_RETENTION,
+        GONE_BY_COMPACTION,
+        GONE_BY_SEEK,
+        GONE_BY_OPERATOR,
+        GONE_BY_TRUNCATION,
+        GONE_BY_DELETION,
         SKIPPED,
         RETRIED,
-        EXPIRED
+        EXPIRED;
+
+        Kind withoutReason() {
+            return switch (this) {
+                case GONE_BY_RETENTION,
+                        GONE_BY_COMPACTION,
+                        GONE_BY_SEEK,
+                        GONE_BY_OPERATOR,
+                        GONE_BY_TRUNCATION,
+                        GONE_BY_DELETION -> GONE;
+                case DONE, DEAD, GONE, SKIPPED, RETRIED, EXPIRED -> this;
+            };
+        }
+    }
+
+    public Totals(long done, long dead, long gone, long skipped, long retried, long expired) {
+        this(done, dead, gone, skipped, retried, expired, GoneBy.ZERO, Intake.ZERO);
+    }
+
+    long finished() {
+        return done + dead + gone;
     }
 
     Totals plus(Kind kind, long count) {
-        return switch (kind) {
-            case DONE -> new Totals(done + count, dead, gone, skipped, retried, expired);
-            case DEAD -> new Totals(done, dead + count, gone, skipped, retried, expired);
-            case GONE -> new Totals(done, dead, gone + count, skipped, retried, expired);
-            case SKIPPED -> new Totals(done, dead, gone, skipped + count, retried, expired);
-            case RETRIED -> new Totals(done, dead, gone, skipped, retried + count, expired);
-            case EXPIRED -> new Totals(done, dead, gone, skipped, retried, expired + count);
-        };
+        return plus(
+                switch (kind) {
+                    case DONE -> new Totals(count, 0, 0, 0, 0, 0);
+                    case DEAD -> new Totals(0, count, 0, 0, 0, 0);
+                    case GONE -> new Totals(0, 0, count, 0, 0, 0);
+                    case SKIPPED -> new Totals(0, 0, 0, count, 0, 0);
+                    case RETRIED -> new Totals(0, 0, 0, 0, count, 0);
+                    case EXPIRED -> new Totals(0, 0, 0, 0, 0, count);
+                    case GONE_BY_RETENTION -> ofGone(count, new GoneBy(count, 0, 0, 0, 0, 0));
+                    case GONE_BY_COMPACTION -> ofGone(count, new GoneBy(0, count, 0, 0, 0, 0));
+                    case GONE_BY_SEEK -> ofGone(count, new GoneBy(0, 0, count, 0, 0, 0));
+                    case GONE_BY_OPERATOR -> ofGone(count, new GoneBy(0, 0, 0, count, 0, 0));
+                    case GONE_BY_TRUNCATION -> ofGone(count, new GoneBy(0, 0, 0, 0, count, 0));
+                    case GONE_BY_DELETION -> ofGone(count, new GoneBy(0, 0, 0, 0, 0, count));
+                });
+    }
+
+    private static Totals ofGone(long count, GoneBy reasons) {
+        return new Totals(0, 0, count, 0, 0, 0, reasons, Intake.ZERO);
+    }
+
+    Totals plus(Intake more) {
+        return new Totals(done, dead, gone, skipped, retried, expired, goneBy, intake.plus(more));
     }
 
     Totals plus(Totals that) {
@@ -37,6 +114,8 @@ public record Totals(long done, long dead, long gone, long skipped, long retried
                 gone + that.gone,
                 skipped + that.skipped,
                 retried + that.retried,
-                expired + that.expired);
+                expired + that.expired,
+                goneBy.plus(that.goneBy),
+                intake.plus(that.intake));
     }
 }

@@ -21,7 +21,16 @@ public sealed interface Verdict {
     record Bury(String reason) implements Verdict {}
 
     /// The lease lasts for `millis` from now; if empty, for its own duration.
-    record Extend(OptionalLong millis) implements Verdict {}
+    ///
+    /// @param holdMillisMax the settlement is stale once the record's stored delivery is this old
+    record Extend(OptionalLong millis, OptionalLong holdMillisMax) implements Verdict {
+        public Extend(OptionalLong millis) {
+            this(millis, OptionalLong.empty());
+        }
+    }
+
+    /// The worker has gone without a report. The record is ready at once, and the attempt counts as a crash.
+    record Lost(String reason) implements Verdict {}
 
     /// No worker has begun the record. It is ready at once, and the attempt does not count.
     record GiveBack() implements Verdict {}

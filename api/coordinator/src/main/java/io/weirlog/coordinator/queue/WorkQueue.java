@@ -52,6 +52,11 @@ final class WorkQueue {
         return meta.settings();
     }
 
+    /// Whether the queue works at feature level 4 or later.
+    boolean hasControls() {
+        return meta.controls();
+    }
+
     Slots slots() {
         return slots;
     }
@@ -154,7 +159,8 @@ final class WorkQueue {
                 span.count(),
                 span.epoch(),
                 leased.attempts(),
-                (long) span.count() * span.bytesEach());
+                (long) span.count() * span.bytesEach(),
+                leased.isSuspect());
     }
 
     /// Expires leases, sends due demands and serves waiting takes. Every step that concerns the queue ends with this,

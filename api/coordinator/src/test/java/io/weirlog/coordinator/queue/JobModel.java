@@ -185,7 +185,8 @@ final class JobModel {
                         after.orElse(
                                 Math.min(settings.backoffMillisMax(), settings.backoffMillis() << (job.attempts - 1))));
             }
-            case Verdict.Extend(var wished) -> {
+            case Verdict.Lost _ -> totals = totals.plus(Totals.Kind.RETRIED, 1);
+            case Verdict.Extend(var wished, var _) -> {
                 long millis = wished.orElse(job.lease.millis());
                 job.phase = Phase.LEASED;
                 job.dueMillis = nowMillis + millis;

@@ -176,6 +176,7 @@ final class QueueOracle {
                     QueueRequest.Alter _,
                     QueueRequest.Seek _,
                     QueueRequest.Kick _,
+                    QueueRequest.Control _,
                     QueueRequest.Delete _,
                     QueueRequest.ListQueues _,
                     QueueRequest.EndWait _,

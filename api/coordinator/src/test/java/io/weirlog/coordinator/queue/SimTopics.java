@@ -19,6 +19,18 @@ final class SimTopics {
 
     final List<Topics> history = new ArrayList<>(List.of(Topics.NONE));
 
+    private boolean controls;
+
+    /// Raises the feature level to 4.
+    void raise() {
+        controls = true;
+        publish();
+    }
+
+    private void publish() {
+        history.add(new Topics(history.size(), byName).withQueueControls(controls));
+    }
+
     Topics now() {
         return history.getLast();
     }
@@ -31,13 +43,13 @@ final class SimTopics {
                 : new TopicPartition(before.id(), before.partitions());
         byName.put(name, new Topics.Topic(id.topicId(), id.partition() + 1));
         partitions.put(id, new SimPartition(name, id));
-        history.add(new Topics(history.size(), byName));
+        publish();
         return partition(id);
     }
 
     void delete(String name) {
         byName.remove(name);
-        history.add(new Topics(history.size(), byName));
+        publish();
     }
 
     SimPartition partition(TopicPartition id) {

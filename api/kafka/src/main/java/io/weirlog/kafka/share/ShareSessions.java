@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -46,8 +45,7 @@ final class ShareSessions {
     private static final int PARTITION_BYTES = 100;
 
     /// The record may be what killed the consumer or made it close, so the attempt counts, as in Kafka.
-    private static final Verdict UNFINISHED =
-            new Verdict.Retry(OptionalLong.of(0), "the consumer closed or disconnected");
+    private static final Verdict UNFINISHED = new Verdict.Lost("the consumer closed or disconnected");
 
     private final MemoryShares memory;
     private final Function<QueueRequest.SettleHeld, CompletableFuture<Void>> coordinator;

@@ -137,6 +137,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
             case MetadataEvent.TopicCreated _,
                     MetadataEvent.TopicDeleted _,
                     MetadataEvent.PartitionsCreated _,
+                    MetadataEvent.FeatureLevelFinalized _,
                     MetadataEvent.HistoryChanged _ -> true;
             case MetadataEvent.PartitionChanged _,
                     MetadataEvent.ProducerIdsAllocated _,
@@ -154,7 +155,6 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                     MetadataEvent.TopicConfigsChanged _,
                     MetadataEvent.ControllerRegistered _,
                     MetadataEvent.ControllerUnregistered _,
-                    MetadataEvent.FeatureLevelFinalized _,
                     MetadataEvent.AccessChanged _ -> false;
         };
     }

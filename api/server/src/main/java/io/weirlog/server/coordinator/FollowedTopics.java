@@ -2,6 +2,7 @@ package io.weirlog.server.coordinator;
 
 import io.weirlog.coordinator.group.Topics;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import java.util.HashMap;
 
 /// The cluster's topics in the form that machines take, built once for all machines of a kind. One thread updates them;
@@ -34,6 +35,7 @@ public final class FollowedTopics {
                 .forEach(topic -> byName.put(
                         topic.name(),
                         new Topics.Topic(topic.id(), topic.partitions().size())));
-        return new Topics(image.index(), byName, image.isRecovering());
+        return new Topics(image.index(), byName, image.isRecovering())
+                .withQueueControls(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
     }
 }

@@ -88,7 +88,12 @@ public final class LeaseMessages {
                         millis.ifPresent(message::setMillis);
                         yield JobVerdict.Kind.KIND_RETRY;
                     }
-                    case Verdict.Extend(var millis) -> {
+                    case Verdict.Lost(var reason) -> {
+                        message.setReason(reason).setMillis(0).setLost(true);
+                        yield JobVerdict.Kind.KIND_RETRY;
+                    }
+                    case Verdict.Extend(var millis, var holdMillisMax) -> {
+                        holdMillisMax.ifPresent(message::setMaxHoldMillis);
                         millis.ifPresent(message::setMillis);
                         yield JobVerdict.Kind.KIND_EXTEND;
                     }
@@ -104,8 +109,16 @@ public final class LeaseMessages {
             case KIND_GONE -> Verdict.GONE;
             case KIND_UNREADABLE -> Verdict.UNREADABLE;
             case KIND_BURY -> new Verdict.Bury(message.getReason());
-            case KIND_RETRY -> new Verdict.Retry(millis, message.getReason());
-            case KIND_EXTEND -> new Verdict.Extend(millis);
+            case KIND_RETRY ->
+                message.getLost()
+                        ? new Verdict.Lost(message.getReason())
+                        : new Verdict.Retry(millis, message.getReason());
+            case KIND_EXTEND ->
+                new Verdict.Extend(
+                        millis,
+                        message.hasMaxHoldMillis()
+                                ? OptionalLong.of(message.getMaxHoldMillis())
+                                : OptionalLong.empty());
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw ProblemException.invalid("a verdict is unknown");
         };
     }
@@ -196,6 +209,7 @@ public final class LeaseMessages {
                 .setJobsMax(wish.jobsMax())
                 .setBytesMax(wish.bytesMax())
                 .setWaitMillis(wish.waitMillis())
+                .setWithoutSuspects(wish.withoutSuspects())
                 .setWholeBatches(wish.wholeBatches());
         wish.leaseMillis().ifPresent(message::setLeaseMillis);
         wish.partitions().ifPresent(only -> message.setOnly(encodeAll(only)));
@@ -209,7 +223,8 @@ public final class LeaseMessages {
                 message.getWaitMillis(),
                 message.hasLeaseMillis() ? OptionalLong.of(message.getLeaseMillis()) : OptionalLong.empty(),
                 message.hasOnly() ? Optional.of(decodeAll(message.getOnly())) : Optional.empty(),
-                message.getWholeBatches());
+                message.getWholeBatches(),
+                message.getWithoutSuspects());
         return new QueueRequest.Take(
                 message.getQueue(),
                 requestId(message.getRequestId()),
@@ -231,6 +246,7 @@ public final class LeaseMessages {
                     .setStartOffset(range.start().value())
                     .setCount(range.count())
                     .setLeaderEpoch(range.epoch().value())
+                    .setSuspect(range.suspect())
                     .setAttempt(range.attempt())
                     .setSizeBytes(range.bytes()));
         }
@@ -246,7 +262,8 @@ public final class LeaseMessages {
                         range.getCount(),
                         new LeaderEpoch(range.getLeaderEpoch()),
                         range.getAttempt(),
-                        range.getSizeBytes()))
+                        range.getSizeBytes(),
+                        range.getSuspect()))
                 .toList();
         return new QueueReply.Taken(
                 decodeOutcomes(message.getOutcomesList()),

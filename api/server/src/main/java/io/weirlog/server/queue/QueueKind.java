@@ -95,6 +95,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
                     QueueRequest.Alter _,
                     QueueRequest.Seek _,
                     QueueRequest.Kick _,
+                    QueueRequest.Control _,
                     QueueRequest.Delete _,
                     QueueRequest.TakeDying _,
                     QueueRequest.Hold _,

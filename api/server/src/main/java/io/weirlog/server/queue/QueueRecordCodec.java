@@ -13,7 +13,6 @@ import io.weirlog.coordinator.queue.QueueMeta;
 import io.weirlog.coordinator.queue.QueueRecord;
 import io.weirlog.coordinator.queue.QueueSettings;
 import io.weirlog.coordinator.queue.Start;
-import io.weirlog.coordinator.queue.Totals;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.QueueCursorRecord;
@@ -23,7 +22,6 @@ import io.weirlog.storage.v1.QueueMetaRecord;
 import io.weirlog.storage.v1.QueueSettingsRecord;
 import io.weirlog.storage.v1.QueueSlotRecord;
 import io.weirlog.storage.v1.QueueStartRecord;
-import io.weirlog.storage.v1.QueueTotalsRecord;
 import java.util.ArrayList;
 import java.util.Optional;
 
@@ -119,7 +117,8 @@ final class QueueRecordCodec {
                 .setSettings(value(meta.settings()))
                 .setMetadataIndex(meta.metadataIndex())
                 .setSerial(meta.serial())
-                .setFormerTotals(value(meta.formerTotals()))
+                .setFormerTotals(TotalsCodec.value(meta.formerTotals()))
+                .setControls(meta.controls())
                 .setLetters(meta.letters())
                 .setKicks(meta.kicks());
         for (var applied : meta.requests()) {
@@ -142,6 +141,9 @@ final class QueueRecordCodec {
                 .setOrdered(settings.ordered())
                 .setCommittedOnly(settings.committedOnly())
                 .setDeadTopic(settings.deadTopic().orElse(""))
+                .setPaused(settings.paused())
+                .setMaxCrashes(settings.crashesMax())
+                .setJitter(settings.jitter())
                 .putAllLabels(settings.labels())
                 .build();
     }
@@ -157,24 +159,15 @@ final class QueueRecordCodec {
         };
     }
 
-    private static QueueTotalsRecord value(Totals totals) {
-        return QueueTotalsRecord.newBuilder()
-                .setDone(totals.done())
-                .setDead(totals.dead())
-                .setGone(totals.gone())
-                .setSkipped(totals.skipped())
-                .setRetried(totals.retried())
-                .setExpired(totals.expired())
-                .build();
-    }
-
     private static QueueCursorRecord value(Cursor cursor) {
         var record = QueueCursorRecord.newBuilder()
                 .setGeneration(cursor.generation())
                 .setSerial(cursor.serial())
                 .setOffset(cursor.position().offset())
                 .setFloor(cursor.position().floor())
-                .setTotals(value(cursor.totals()));
+                .setRepeatsBefore(cursor.marks().repeatsBefore())
+                .addAllDroppedOffsets(cursor.marks().dropped())
+                .setTotals(TotalsCodec.value(cursor.totals()));
         cursor.unresolved().ifPresent(start -> record.setUnresolved(value(start)));
         for (var each : cursor.position().epochs()) {
             record.addEpochs(QueueCursorRecord.EpochEnd.newBuilder()
@@ -195,10 +188,11 @@ final class QueueRecordCodec {
                 settings(record.getSettings()),
                 record.getMetadataIndex(),
                 record.getSerial(),
-                totals(record.getFormerTotals()),
+                TotalsCodec.totals(record.getFormerTotals()),
                 record.getLetters(),
                 record.getKicks(),
-                requests);
+                requests,
+                record.getControls());
     }
 
     private static QueueSettings settings(QueueSettingsRecord record) throws MalformedRecordException {
@@ -213,7 +207,10 @@ final class QueueRecordCodec {
                 record.getOrdered(),
                 record.getCommittedOnly(),
                 Optional.of(record.getDeadTopic()).filter(name -> !name.isEmpty()),
-                record.getLabelsMap());
+                record.getLabelsMap(),
+                record.getPaused(),
+                record.getMaxCrashes(),
+                record.getJitter());
     }
 
     private static Start start(QueueStartRecord record) throws MalformedRecordException {
@@ -227,16 +224,6 @@ final class QueueRecordCodec {
         };
     }
 
-    private static Totals totals(QueueTotalsRecord record) {
-        return new Totals(
-                record.getDone(),
-                record.getDead(),
-                record.getGone(),
-                record.getSkipped(),
-                record.getRetried(),
-                record.getExpired());
-    }
-
     private static Cursor cursor(QueueCursorRecord record) throws MalformedRecordException {
         var epochs = new ArrayList<Position.EpochEnd>(record.getEpochsCount());
         for (var each : record.getEpochsList()) {
@@ -247,6 +234,7 @@ final class QueueRecordCodec {
                 record.getSerial(),
                 record.hasUnresolved() ? Optional.of(start(record.getUnresolved())) : Optional.empty(),
                 new Position(record.getOffset(), record.getFloor(), epochs),
-                totals(record.getTotals()));
+                TotalsCodec.totals(record.getTotals()),
+                new Cursor.Marks(record.getRepeatsBefore(), record.getDroppedOffsetsList()));
     }
 }

@@ -11,6 +11,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.storage.v1.QueuePartitionRecord;
 import io.weirlog.storage.v1.QueueSlotRecord;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /// Encodes slots and their ids for [QueueRecordCodec].
@@ -36,13 +37,9 @@ final class SlotCodec {
                 .setTimestampMillis(span.timestampMillis())
                 .setKeyHash(span.keyHash())
                 .setAttempts(slot.attempts())
+                .setCrashes(slot.crashes())
                 .setLastLease(slot.lastLease());
-        slot.lease()
-                .ifPresent(lease -> record.setLease(QueueSlotRecord.Lease.newBuilder()
-                        .setRequestId(Uuids.bytes(lease.request()))
-                        .setHolder(lease.holder())
-                        .setDurationMillis(lease.millis())
-                        .setOfMover(lease.ofMover())));
+        slot.lease().ifPresent(lease -> record.setLease(value(lease)));
         slot.death().ifPresent(death -> record.setDeath(value(death)));
         switch (slot.state()) {
             case Slot.Ready _ -> record.setReady(true);
@@ -56,6 +53,16 @@ final class SlotCodec {
                         .setProducerId(transaction.producerId())
                         .setTransaction(transaction.number()));
         }
+        return record.build();
+    }
+
+    private static QueueSlotRecord.Lease value(Slot.Lease lease) {
+        var record = QueueSlotRecord.Lease.newBuilder()
+                .setRequestId(Uuids.bytes(lease.request()))
+                .setHolder(lease.holder())
+                .setDurationMillis(lease.millis())
+                .setOfMover(lease.ofMover());
+        lease.deliveredWallMillis().ifPresent(record::setDeliveryTimeMillis);
         return record.build();
     }
 
@@ -88,7 +95,8 @@ final class SlotCodec {
                 record.getAttempts(),
                 record.hasLease() ? Optional.of(lease(record.getLease())) : Optional.empty(),
                 record.getLastLease(),
-                record.hasDeath() ? Optional.of(death(record.getDeath())) : Optional.empty());
+                record.hasDeath() ? Optional.of(death(record.getDeath())) : Optional.empty(),
+                record.getCrashes());
     }
 
     private static Slot.State state(QueueSlotRecord record) throws MalformedRecordException {
@@ -108,7 +116,13 @@ final class SlotCodec {
 
     private static Slot.Lease lease(QueueSlotRecord.Lease record) throws MalformedRecordException {
         return new Slot.Lease(
-                uuid(record.getRequestId()), record.getHolder(), record.getDurationMillis(), record.getOfMover());
+                uuid(record.getRequestId()),
+                record.getHolder(),
+                record.getDurationMillis(),
+                record.getOfMover(),
+                record.hasDeliveryTimeMillis()
+                        ? OptionalLong.of(record.getDeliveryTimeMillis())
+                        : OptionalLong.empty());
     }
 
     private static Death death(QueueSlotRecord.Death record) throws MalformedRecordException {

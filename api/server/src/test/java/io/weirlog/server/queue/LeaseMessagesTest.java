@@ -24,6 +24,8 @@ class LeaseMessagesTest {
     private static final List<Verdict> VERDICTS = List.of(
             Verdict.DONE,
             Verdict.GONE,
+            new Verdict.Lost("closed"),
+            new Verdict.Extend(OptionalLong.of(1), OptionalLong.of(2)),
             Verdict.GIVE_BACK,
             Verdict.UNREADABLE,
             new Verdict.Bury("why"),

@@ -64,10 +64,24 @@ class QueueRecordCodecTest {
 
     private static List<QueueRecord> samples() {
         var settings = new QueueSettings(
-                Map.of("t", -1), new Start.Ago(2), 3, 4, 5, 6, 7, true, true, Optional.of("d"), Map.of("k", "v"));
+                Map.of("t", -1),
+                new Start.Ago(2),
+                3,
+                4,
+                5,
+                6,
+                7,
+                true,
+                true,
+                Optional.of("d"),
+                Map.of("k", "v"),
+                false,
+                0,
+                false);
         var records = new ArrayList<QueueRecord>();
         records.add(new QueueRecord.QueueChanged(
-                "q", new QueueMeta(1, "u", settings, 4, 5, TOTALS, 7, 8, List.of(new QueueMeta.Applied(ID, 9)))));
+                "q",
+                new QueueMeta(1, "u", settings, 4, 5, TOTALS, 7, 8, List.of(new QueueMeta.Applied(ID, 9)), false)));
         records.add(cursor(Optional.empty()));
         List.of(Start.EARLIEST, Start.LATEST, new Start.At(Offset.ZERO), new Start.Time(9))
                 .forEach(start -> records.add(cursor(Optional.of(start))));

@@ -5,6 +5,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.QueueRequest.Action;
 import io.weirlog.coordinator.queue.QueueSettings;
 import io.weirlog.coordinator.queue.Receipt;
 import io.weirlog.coordinator.queue.Start;
@@ -14,6 +15,7 @@ import io.weirlog.internal.v1.EndTakeRequest;
 import io.weirlog.internal.v1.EndTakeResponse;
 import io.weirlog.internal.v1.HoldReceiptsRequest;
 import io.weirlog.internal.v1.HoldReceiptsResponse;
+import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.LeaseRangesRequest;
 import io.weirlog.internal.v1.LeaseRangesResponse;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
@@ -72,8 +74,10 @@ final class QueueRpcs {
             QueueCoordinatorServiceGrpc.getChangeQueueMethod(),
             ChangeQueueRequest::getQueue,
             QueueRpcs::change,
-            (_, coordinator) ->
-                    ChangeQueueResponse.newBuilder().setCoordinator(coordinator).build());
+            (reply, coordinator) -> ChangeQueueResponse.newBuilder()
+                    .setJobs(reply instanceof QueueReply.Controlled(var jobs) ? jobs : 0)
+                    .setCoordinator(coordinator)
+                    .build());
     static final CoordinatorCall<DescribeQueueRequest, DescribeQueueResponse, QueueRequest, QueueReply> DESCRIBE = call(
             QueueServiceGrpc.getDescribeQueueMethod(),
             DescribeQueueRequest::getQueue,
@@ -126,6 +130,7 @@ final class QueueRpcs {
         message.getOffsetsList()
                 .forEach(one ->
                         offsets.put(LeaseMessages.decode(one.getPartition()), LeaseMessages.offset(one.getOffset())));
+        Function<Action, QueueRequest> control = action -> new QueueRequest.Control(queue, request, action);
         return switch (message.getChangeCase()) {
             case CREATE ->
                 new QueueRequest.Create(
@@ -141,11 +146,19 @@ final class QueueRpcs {
             case SEEK -> {
                 var starts = new TreeMap<TopicPartition, Start>();
                 offsets.forEach((partition, offset) -> starts.put(partition, new Start.At(offset)));
-                yield new QueueRequest.Seek(queue, request, starts, Optional.empty());
+                yield new QueueRequest.Seek(queue, request, starts, Optional.empty(), message.getRestores());
             }
             case DELETE -> new QueueRequest.Delete(queue, request);
+            case SET_PAUSED -> control.apply(new Action.SetPaused(message.getSetPaused()));
+            case DROP_JOB -> control.apply(onJob(message.getDropJob(), Action.DropJob::new));
+            case RETRY_JOB -> control.apply(onJob(message.getRetryJob(), Action.RetryJob::new));
+            case RETRY_ALL -> control.apply(new Action.RetryAll());
             case CHANGE_NOT_SET -> throw ProblemException.invalid("the request names no change");
         };
+    }
+
+    private static Action onJob(JobOffset job, BiFunction<TopicPartition, Offset, Action> action) {
+        return action.apply(LeaseMessages.decode(job.getPartition()), LeaseMessages.offset(job.getOffset()));
     }
 
     /// @param reader throws a [ProblemException] for a malformed message

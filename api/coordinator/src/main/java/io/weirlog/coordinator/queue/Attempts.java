@@ -1,0 +1,86 @@
+package io.weirlog.coordinator.queue;
+
+import java.util.Optional;
+import java.util.UUID;
+
+/// Tells an outage from a job that crashes its workers.
+///
+/// A worker that reports a failure has survived the job, so the job is retried in full batches. A delivery that ends
+/// without a report is a crash. All jobs of that worker become suspects and run alone, so that only the guilty one
+/// crashes again. A reported failure clears the suspicion.
+final class Attempts {
+    private static final int SHARED_ATTEMPTS_MAX = 3;
+    /// Spreads similar request ids over all bits (Fibonacci hashing).
+    private static final long SPREAD = 0x9E3779B97F4A7C15L;
+
+    private Attempts() {}
+
+    /// The attempts that records may share in a queue without a limit of crashes, much as in Kafka.
+    static int shared(QueueSettings settings) {
+        return Math.min(SHARED_ATTEMPTS_MAX, Math.ceilDiv(settings.attemptsMax(), 2));
+    }
+
+    /// Crashes are not stored below feature level 4, so each failed attempt may have been one.
+    static boolean runsAlone(Slot slot, WorkQueue queue) {
+        return queue.hasControls() ? slot.isSuspect() : slot.attempts() >= shared(queue.settings());
+    }
+
+    static Slot crashed(Slot slot, WorkQueue queue) {
+        boolean counts = queue.settings().crashesMax() > 0 || slot.attempts() >= shared(queue.settings());
+        return queue.hasControls() && counts ? slot.withCrashes(slot.crashes() + 1) : slot;
+    }
+
+    /// Returns the wait before a retry.
+    ///
+    /// With jitter, each take has its own grid of due times, half a backoff apart. Different takes spread evenly,
+    /// while the jobs of one take return together even if they fail one by one.
+    static long backoffMillis(QueueSettings settings, int attempts, UUID take, long wallMillis) {
+        long millis = settings.backoffMillisAfter(attempts);
+        if (!settings.jitter() || millis < 2) {
+            return millis;
+        }
+        long phase = (take.hashCode() * SPREAD) >>> 16;
+        return millis - Math.floorMod(wallMillis + phase, millis / 2);
+    }
+
+    static boolean isHeldTooLong(Slot slot, Verdict verdict, Changes changes) {
+        if (!(verdict instanceof Verdict.Extend(var _, var holdMillisMax)) || holdMillisMax.isEmpty()) {
+            return false;
+        }
+        var delivered = slot.lease().orElseThrow().deliveredWallMillis();
+        return delivered.isPresent() && changes.wallMillis() - delivered.getAsLong() >= holdMillisMax.getAsLong();
+    }
+
+    /// Adds retried records to the range that their take has just leased, if they continue it. Jobs that failed one by
+    /// one would otherwise need a slot and a read each.
+    static Optional<LeasedRange> join(WorkQueue queue, LeasedRange last, OpenSlot ready, Changes changes) {
+        var span = ready.span();
+        if (!queue.hasControls()
+                || ready.slot().attempts() == 0
+                || last.attempt() != ready.slot().attempts() + 1
+                || last.end().value() != span.start()
+                || !last.partition().equals(span.partition())
+                || !last.epoch().equals(span.epoch())
+                || last.bytes() != (long) last.count() * span.bytesEach()
+                || queue.settings().ordered()) {
+            return Optional.empty();
+        }
+        var leased = ready.source().slots(last.start().value(), span.start()).getFirst();
+        int count = last.count() + span.count();
+        var both = new Slot.Span(
+                span.partition(),
+                span.generation(),
+                leased.start(),
+                count,
+                span.epoch(),
+                span.bytesEach(),
+                leased.span().timestampMillis(),
+                span.keyHash());
+        var joined = leased.slot().with(leased.slot().number(), both);
+        queue.slots().free(ready, changes);
+        queue.slots()
+                .replace(leased, new OpenSlot(joined, leased.source(), leased.dueMillis(), leased.call()), changes);
+        changes.mayEndPart();
+        return Optional.of(queue.range(joined));
+    }
+}

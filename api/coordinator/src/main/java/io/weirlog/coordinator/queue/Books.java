@@ -1,0 +1,188 @@
+package io.weirlog.coordinator.queue;
+
+import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.Totals.Intake;
+import io.weirlog.coordinator.queue.Totals.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/// Accounts for the jobs of one partition, from feature level 4 on (Q3):
+///
+///     put + repeated + kicked = unfinished + done + dead + gone
+///
+/// The left side follows from the offsets that the cursor passes, and the right side from slots and their outcomes. So
+/// a job that is lost or counted twice upsets the balance.
+final class Books {
+    private final WorkQueue queue;
+    private final Source source;
+    /// The records that readers did not find, until an offer shows why. They count for retention meanwhile.
+    private long missingRecords;
+
+    private long missingFrom = Long.MAX_VALUE;
+    /// The answer to this demand may be older than the last read.
+    private Optional<Demand> outdated = Optional.empty();
+
+    Books(WorkQueue queue, Source source) {
+        this.queue = queue;
+        this.source = source;
+    }
+
+    /// Returns the kind under which the queue's feature level stores a count.
+    Kind stored(Kind kind) {
+        return queue.hasControls() ? kind : kind.withoutReason();
+    }
+
+    /// Enters the jobs from before feature level 4.
+    void open(Changes changes) {
+        enter(intake(source.cursor().totals().finished() + source.backlog().open(), 0), changes);
+    }
+
+    private void enter(Intake intake, Changes changes) {
+        var cursor = source.cursor();
+        source.store(cursor.with(cursor.totals().plus(intake), cursor.marks()), changes);
+    }
+
+    /// @param repeated the part of `jobs` that the cursor has passed before
+    private Intake intake(long jobs, long repeated) {
+        return source.ofDeadTopic() ? new Intake(0, 0, jobs) : new Intake(jobs - repeated, repeated, 0);
+    }
+
+    /// Adds the jobs that a change of the cursor passes. Offsets are counted as skipped before the cursor passes them.
+    Cursor withIntake(Cursor before, Cursor after) {
+        long from = before.position().offset();
+        long to = after.position().offset();
+        long skipped = after.totals().skipped() - before.totals().skipped();
+        if (!queue.hasControls()
+                || before.unresolved().isPresent()
+                || after.unresolved().isPresent()
+                || (from == to && skipped == 0)) {
+            return after;
+        }
+        if (to < from) {
+            // New jobs will reuse the truncated offsets.
+            return after.with(after.totals(), marksBefore(to));
+        }
+        long repeating = Math.max(0, before.marks().repeatsBefore() - from);
+        long repeated = Math.min(to - from, repeating) - Math.clamp(skipped, -repeating, repeating);
+        return after.with(after.totals().plus(intake(to - from - skipped, repeated)), after.marks());
+    }
+
+    private Cursor.Marks marksBefore(long end) {
+        var marks = source.cursor().marks();
+        return new Cursor.Marks(
+                Math.min(marks.repeatsBefore(), end),
+                marks.dropped().stream().filter(offset -> offset < end).toList());
+    }
+
+    /// Returns the totals with the unread jobs in their intake.
+    Totals withUnread() {
+        var totals = source.cursor().totals();
+        if (!queue.hasControls()) {
+            return totals;
+        }
+        long unread = source.backlog().unread();
+        long repeated = Math.min(unread, unreadBefore(source.cursor().marks().repeatsBefore()));
+        // A seek back has deducted the open jobs from the repeats. They return with the first offer.
+        return totals.plus(intake(unread, Math.max(repeated, -totals.intake().repeated())));
+    }
+
+    private long unreadBefore(long end) {
+        return source.lookahead().unreadBefore(position(), end);
+    }
+
+    private long position() {
+        return source.cursor().unresolved().map(this::offsetOf).orElse(source.offset());
+    }
+
+    /// Brokers resolve the starts of a seek beforehand; an estimate serves for the other kinds.
+    private long offsetOf(Start start) {
+        return switch (start) {
+            case Start.At(var offset) -> offset.value();
+            case Start.Latest _ -> source.lookahead().end().map(Offset::value).orElse(source.offset());
+            case Start.Earliest _, Start.Time _, Start.Ago _ -> 0;
+        };
+    }
+
+    /// Returns the new cursor of a seek, with the unfinished jobs before its start counted as gone.
+    Cursor sought(Cursor moved, boolean restores) {
+        if (!queue.hasControls()) {
+            return moved;
+        }
+        long target = offsetOf(moved.unresolved().orElseThrow());
+        long open = source.backlog().open();
+        if (source.ofDeadTopic()) {
+            return moved.with(
+                    withUnread().plus(Kind.GONE_BY_SEEK, source.backlog().lag()), moved.marks());
+        }
+        if (restores) {
+            return moved.with(moved.totals().plus(intake(-open, 0)), moved.marks());
+        }
+        long reopened = openFrom(target);
+        long reached = Math.max(position(), source.cursor().marks().repeatsBefore());
+        // A cursor that never had a position has no jobs to skip.
+        boolean placed =
+                source.cursor().unresolved().map(Start.At.class::isInstance).orElse(true);
+        long unread = placed ? unreadBefore(target) : 0;
+        var totals = moved.totals()
+                .plus(intake(unread - reopened, Math.min(unread, unreadBefore(reached)) - reopened))
+                .plus(Kind.GONE_BY_SEEK, unread + open - reopened);
+        return moved.with(totals, new Cursor.Marks(reached > target ? reached : 0, List.of()));
+    }
+
+    private long openFrom(long offset) {
+        return source.slots(offset, Long.MAX_VALUE).stream()
+                .mapToLong(open -> open.end() - Math.max(offset, open.start()))
+                .sum();
+    }
+
+    /// Returns the final totals of a partition that leaves the queue.
+    Totals closed(boolean topicDeleted) {
+        long lost = topicDeleted || queue.hasControls() ? source.backlog().lag() : 0;
+        return withUnread().plus(stored(topicDeleted ? Kind.GONE_BY_DELETION : Kind.GONE_BY_OPERATOR), lost);
+    }
+
+    /// Counts jobs that a truncation removed before the cursor came to them.
+    void truncatedUnread(long jobs, Changes changes) {
+        source.count(Kind.GONE_BY_TRUNCATION, jobs, changes);
+        if (queue.hasControls() && jobs > 0) {
+            enter(intake(jobs, 0), changes);
+        }
+    }
+
+    /// Finishes leased records that their reader did not find in the log.
+    void missing(OpenSlot open, Changes changes) {
+        queue.settling().finish(open, Kind.GONE_BY_RETENTION, changes);
+        if (queue.hasControls()) {
+            missingRecords += open.count();
+            missingFrom = Math.min(missingFrom, open.start());
+            outdated = source.lookahead().inFlight();
+        }
+    }
+
+    /// Corrects the reason of missing records, and forgets the marks of truncated ones.
+    void offered(Demand demand, Offer offer, Changes changes) {
+        if (offer instanceof Offer.Truncated(var end, var _)) {
+            explainMissing(Kind.GONE_BY_TRUNCATION, changes);
+            var marks = marksBefore(end.value());
+            if (!marks.equals(source.cursor().marks())) {
+                source.store(source.cursor().with(source.cursor().totals(), marks), changes);
+            }
+        } else if (offer instanceof Offer.Records records && !outdated.equals(Optional.of(demand))) {
+            explainMissing(
+                    records.logStart().value() > missingFrom ? Kind.GONE_BY_RETENTION : Kind.GONE_BY_COMPACTION,
+                    changes);
+        }
+    }
+
+    private void explainMissing(Kind reason, Changes changes) {
+        if (missingRecords > 0) {
+            source.store(
+                    source.cursor()
+                            .counting(Kind.GONE_BY_RETENTION, -missingRecords)
+                            .counting(reason, missingRecords),
+                    changes);
+        }
+        missingRecords = 0;
+        missingFrom = Long.MAX_VALUE;
+    }
+}
