@@ -58,7 +58,8 @@ final class Administration {
                 0,
                 0,
                 List.of(),
-                topics.hasQueueControls());
+                topics.hasQueueControls(),
+                LetterState.NONE);
         var queue = new WorkQueue(create.queue(), meta, shares, rules);
         queues.put(queue.name(), queue);
         queue.store(meta.remembering(create.request(), 0), changes);
@@ -92,7 +93,11 @@ final class Administration {
             return exhausted(queue.meta().user(), moreBytes);
         }
         var meta = queue.meta().with(after).remembering(alter.request(), 0);
-        queue.store(after.deadTopic().equals(before.deadTopic()) ? meta : meta.withLetters(0, 0), changes);
+        queue.store(
+                after.deadTopic().equals(before.deadTopic())
+                        ? meta
+                        : meta.withLetters(0, 0).with(meta.letterState().withCounted(false)),
+                changes);
         Subscriptions.configure(queue, added, topics, alter.offsets(), changes);
         if (after.ordered() != before.ordered() || after.committedOnly() != before.committedOnly()) {
             queue.sources().forEach(source -> queue.feed().restart(source, changes));
@@ -146,24 +151,6 @@ final class Administration {
         return Descriptions.describe(queue, topics);
     }
 
-    /// Requeues only the dead letters that exist now. A job that dies again would otherwise use up the count by itself.
-    QueueReply kick(WorkQueue queue, QueueRequest.Kick kick, Changes changes) {
-        var meta = queue.meta();
-        var applied = meta.applied(kick.request());
-        if (applied.isPresent()) {
-            return new QueueReply.Kicked(applied.get().kicked());
-        }
-        if (meta.settings().deadTopic().isEmpty()) {
-            return RequestChecks.invalid("queue '%s' has no dead topic".formatted(queue.name()));
-        }
-        long count = Math.min(kick.count(), meta.letters());
-        queue.store(
-                meta.withLetters(meta.letters() - count, meta.kicks() + count).remembering(kick.request(), count),
-                changes);
-        queue.deadSources().forEach(source -> queue.feed().restart(source, changes));
-        return new QueueReply.Kicked(count);
-    }
-
     /// @param deleted receives the queue after it has lost all its slots
     QueueReply delete(QueueRequest.Delete delete, Consumer<WorkQueue> deleted, Changes changes) {
         if (deletions.contains(delete)) {
@@ -180,6 +167,7 @@ final class Administration {
         changes.put(new QueueRecord.QueueRemoved(queue.name()));
         List.copyOf(queue.sources()).forEach(source -> queue.remove(source, changes));
         queue.takes().refuseAll(notFound(queue.name()), changes);
+        queue.kicks().refuseAll(notFound(queue.name()), changes);
         queue.memory().release();
         deleted.accept(queue);
         return new QueueReply.Accepted();

@@ -13,7 +13,13 @@ import java.util.Optional;
 /// @param unresolved present until the leader has found the start; `position` means nothing until then
 /// @param marks are empty below feature level 4
 public record Cursor(
-        long generation, long serial, Optional<Start> unresolved, Position position, Totals totals, Marks marks) {
+        long generation,
+        long serial,
+        Optional<Start> unresolved,
+        Position position,
+        Totals totals,
+        Marks marks,
+        KickRange kick) {
     /// @param repeatsBefore the offset from which a seek has moved the cursor back; otherwise 0
     /// @param dropped the ascending offsets of jobs that an operator dropped while they had no slot
     public record Marks(long repeatsBefore, List<Long> dropped) {
@@ -25,7 +31,7 @@ public record Cursor(
     }
 
     public Cursor(long generation, long serial, Optional<Start> unresolved, Position position, Totals totals) {
-        this(generation, serial, unresolved, position, totals, Marks.NONE);
+        this(generation, serial, unresolved, position, totals, Marks.NONE, KickRange.NONE);
     }
 
     static Cursor starting(long generation, Start start, Totals totals) {
@@ -33,11 +39,15 @@ public record Cursor(
     }
 
     Cursor at(Position moved) {
-        return new Cursor(generation, serial, Optional.empty(), moved, totals, marks);
+        return new Cursor(generation, serial, Optional.empty(), moved, totals, marks, kick);
+    }
+
+    Cursor with(KickRange range) {
+        return new Cursor(generation, serial, unresolved, position, totals, marks, range);
     }
 
     Cursor withSerial(long last) {
-        return new Cursor(generation, last, unresolved, position, totals, marks);
+        return new Cursor(generation, last, unresolved, position, totals, marks, kick);
     }
 
     Cursor counting(Totals.Kind kind, long count) {
@@ -45,6 +55,6 @@ public record Cursor(
     }
 
     Cursor with(Totals newTotals, Marks newMarks) {
-        return new Cursor(generation, serial, unresolved, position, newTotals, newMarks);
+        return new Cursor(generation, serial, unresolved, position, newTotals, newMarks, kick);
     }
 }

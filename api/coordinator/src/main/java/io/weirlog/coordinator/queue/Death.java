@@ -9,6 +9,8 @@ public record Death(Cause cause, String reason) {
         /// The last attempt failed, or the limit of attempts was lowered.
         ATTEMPTS_EXHAUSTED,
         /// The lease of the last attempt expired.
-        LEASE_EXPIRED
+        LEASE_EXPIRED,
+        /// The record is a dead letter, and its mover returns it to its original topic.
+        REDRIVEN
     }
 }

@@ -49,7 +49,7 @@ final class Descriptions {
                 .sorted(Comparator.comparing(QueueDescription.Partition::topic))
                 .toList();
         var backlog = new QueueDescription.Backlog(meta.kicks(), 0, 0, 0, 0, 0, 0);
-        var totals = meta.formerTotals();
+        var totals = meta.formerTotals().plus(new Totals.Intake(0, 0, queue.hasControls() ? meta.kicks() : 0));
         for (var partition : partitions) {
             backlog = backlog.plus(partition.backlog());
             totals = totals.plus(partition.totals());
@@ -73,7 +73,8 @@ final class Descriptions {
                 queue.memory().bytes(),
                 queue.room() == 0 || queue.postponesPartitions() ? Optional.of(limit) : Optional.empty(),
                 holders,
-                hotKey);
+                hotKey,
+                queue.obstacles().present());
     }
 
     private static QueueDescription.Partition partition(Source source, Topics topics) {

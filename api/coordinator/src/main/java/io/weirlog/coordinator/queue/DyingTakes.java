@@ -81,7 +81,7 @@ final class DyingTakes {
             ranges.add(new QueueReply.DyingRange(
                     queue.name(),
                     queue.meta().user(),
-                    queue.settings().deadTopic().orElseThrow(),
+                    queue.settings(),
                     range,
                     open.slot().death().orElseThrow()));
             recordsLeft -= range.count();

@@ -49,6 +49,13 @@ final class Feed {
         due.set(source.partition(), changes.nowMillis());
     }
 
+    /// Makes an idle source follow the bounds of its log again.
+    void watch(Source source, Changes changes) {
+        if (due.atMillis(source.partition()).isEmpty()) {
+            due.set(source.partition(), changes.nowMillis() + REFRESH_MILLIS);
+        }
+    }
+
     void stop(Source source) {
         expected.remove(source.partition());
         source.lookahead().reset();
@@ -102,11 +109,21 @@ final class Feed {
 
     private boolean wantsRecords(Source source) {
         return source.lookahead().isLow()
-                && (!source.ofDeadTopic() || queue.meta().kicks() > 0);
+                && (!source.ofDeadTopic() || queue.letters().wantsRecords(source));
     }
 
     private int recordsTarget() {
         return Math.clamp(QUEUE_RECORDS_TARGET / queue.sources().size(), PARTITION_RECORDS_MIN, PARTITION_RECORDS_MAX);
+    }
+
+    /// Moves the cursor past offered records, which the caller opens in the same part.
+    void pass(Source source, Slot.Span span, Changes changes) {
+        source.lookahead().dropBefore(span.end());
+        source.count(Totals.Kind.SKIPPED, span.start() - source.offset(), changes);
+        source.advance(span.end(), Optional.of(span.epoch()), changes);
+        if (source.ofDeadTopic()) {
+            queue.letters().passed(source, span.count(), changes);
+        }
     }
 
     /// Moves the cursor over the offsets without jobs at the end of the offers, and asks for more if few are left.
@@ -134,6 +151,7 @@ final class Feed {
         var source = asking.get();
         expected.remove(source.partition());
         source.books().offered(demand, offer, changes);
+        queue.letters().observe(source, offer, changes);
         switch (offer) {
             case Offer.Records records
             when RequestChecks.answers(demand, records) -> accept(source, demand, records, changes);
@@ -156,7 +174,7 @@ final class Feed {
         source.lookahead().accept(demand, offer, recordsTarget());
         queue.candidates().add(source);
         boolean isIdle = source.ofDeadTopic()
-                && queue.meta().kicks() == 0
+                && !queue.letters().watches(source)
                 && source.firstOpen().isEmpty();
         if (isIdle) {
             due.remove(source.partition());

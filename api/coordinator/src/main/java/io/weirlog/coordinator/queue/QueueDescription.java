@@ -29,7 +29,8 @@ public record QueueDescription(
         long memoryBytes,
         Optional<Limit> full,
         List<Holder> holders,
-        Optional<HotKey> hotKey) {
+        Optional<HotKey> hotKey,
+        List<Obstacle> obstacles) {
     public enum Limit {
         OPEN_RECORDS,
         MEMORY

@@ -9,6 +9,9 @@ public final class QueueLimits {
     /// For all keys and values of a queue's labels together.
     public static final int LABEL_CHARS_MAX = 4096;
 
+    /// For the names, addresses and claimed roles of a queue's configurers together.
+    static final int CONFIGURER_CHARS_MAX = 65_536;
+
     public static final int TOPICS_MAX = 1000;
     public static final int ATTEMPTS_MAX = 10_000;
     public static final int OPEN_MAX = 1_000_000;

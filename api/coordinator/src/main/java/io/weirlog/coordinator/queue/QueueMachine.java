@@ -167,6 +167,7 @@ public final class QueueMachine {
             case QueueRequest.Offered(var demand, var offer) -> {
                 queue(demand.queue()).ifPresent(queue -> {
                     queue.feed().offered(demand, offer, changes);
+                    queue.kicks().offered(demand, offer, changes);
                     advance(queue, changes);
                 });
                 changes.replyDecided(number, ACCEPTED);
@@ -178,6 +179,7 @@ public final class QueueMachine {
     }
 
     private void answer(RequestNumber number, QueueRequest.ToQueue request, WorkQueue queue, Changes changes) {
+        queue.obstacles().observe(request, changes);
         switch (request) {
             case QueueRequest.Take take -> queue.takes().take(number, take, changes);
             case QueueRequest.Settle settle ->
@@ -200,7 +202,7 @@ public final class QueueMachine {
             case QueueRequest.Alter alter -> changes.reply(number, administration.alter(queue, alter, topics, changes));
             case QueueRequest.Seek seek -> changes.reply(number, administration.seek(queue, seek, topics, changes));
             case QueueRequest.Control control -> changes.reply(number, JobControls.apply(queue, control, changes));
-            case QueueRequest.Kick kick -> changes.reply(number, administration.kick(queue, kick, changes));
+            case QueueRequest.Kick kick -> queue.kicks().kick(number, kick, changes);
         }
         advance(queue, changes);
     }

@@ -40,6 +40,8 @@ final class QueueMemory {
         long texts = Stream.of(
                         settings.topics().keySet(),
                         settings.labels().keySet(),
+                        settings.configurers().keySet(),
+                        Configurer.texts(settings),
                         settings.labels().values())
                 .flatMap(Collection::stream)
                 .mapToLong(text -> TEXT_BYTES + 2L * text.length())

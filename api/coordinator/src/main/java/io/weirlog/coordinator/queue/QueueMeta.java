@@ -11,7 +11,7 @@ import java.util.UUID;
 /// @param serial the queue's last serial number when this was written; see [Cursor]
 /// @param formerTotals of removed cursors
 /// @param letters dead letters that were copied and not kicked
-/// @param kicks records of the dead topic that the queue may still open
+/// @param kicks records of the dead topic that the queue may still open; feature level 4 converts them to [KickRange]s
 /// @param requests the latest administrative requests, the oldest first
 /// @param controls whether the queue works at feature level 4 or later
 public record QueueMeta(
@@ -24,7 +24,8 @@ public record QueueMeta(
         long letters,
         long kicks,
         List<Applied> requests,
-        boolean controls) {
+        boolean controls,
+        LetterState letterState) {
     private static final int REQUESTS_MAX = 16;
 
     /// @param kicked the number of jobs in the reply to a kick or a control; otherwise 0
@@ -43,17 +44,62 @@ public record QueueMeta(
                 new ArrayList<>(requests.subList(Math.max(0, requests.size() + 1 - REQUESTS_MAX), requests.size()));
         latest.add(new Applied(request, kicked));
         return new QueueMeta(
-                incarnation, user, settings, metadataIndex, serial, formerTotals, letters, kicks, latest, controls);
+                incarnation,
+                user,
+                settings,
+                metadataIndex,
+                serial,
+                formerTotals,
+                letters,
+                kicks,
+                latest,
+                controls,
+                letterState);
     }
 
     QueueMeta with(QueueSettings changed) {
         return new QueueMeta(
-                incarnation, user, changed, metadataIndex, serial, formerTotals, letters, kicks, requests, controls);
+                incarnation,
+                user,
+                changed,
+                metadataIndex,
+                serial,
+                formerTotals,
+                letters,
+                kicks,
+                requests,
+                controls,
+                letterState);
+    }
+
+    QueueMeta with(LetterState changed) {
+        return new QueueMeta(
+                incarnation,
+                user,
+                settings,
+                metadataIndex,
+                serial,
+                formerTotals,
+                letters,
+                kicks,
+                requests,
+                controls,
+                changed);
     }
 
     QueueMeta withControls() {
         return new QueueMeta(
-                incarnation, user, settings, metadataIndex, serial, formerTotals, letters, kicks, requests, true);
+                incarnation,
+                user,
+                settings,
+                metadataIndex,
+                serial,
+                formerTotals,
+                letters,
+                kicks,
+                requests,
+                true,
+                letterState);
     }
 
     QueueMeta withLetters(long newLetters, long newKicks) {
@@ -67,7 +113,8 @@ public record QueueMeta(
                 newLetters,
                 newKicks,
                 requests,
-                controls);
+                controls,
+                letterState);
     }
 
     QueueMeta afterCursorsChanged(long index, long lastSerial, Totals removed) {
@@ -81,6 +128,7 @@ public record QueueMeta(
                 letters,
                 kicks,
                 requests,
-                controls);
+                controls,
+                letterState);
     }
 }

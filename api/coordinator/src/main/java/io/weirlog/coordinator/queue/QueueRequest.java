@@ -75,7 +75,13 @@ public sealed interface QueueRequest {
     }
 
     /// Lets the queue read up to `count` more of its dead letters, as new jobs. Replies [QueueReply.Kicked].
-    record Kick(String queue, UUID request, long count) implements ToQueue {}
+    ///
+    /// @param redrives whether the letters are appended to their original topics instead
+    record Kick(String queue, UUID request, long count, boolean redrives) implements ToQueue {
+        public Kick(String queue, UUID request, long count) {
+            this(queue, request, count, false);
+        }
+    }
 
     /// Replies [QueueReply.Accepted]. Waiting takes are refused.
     record Delete(String queue, UUID request) implements QueueRequest {}

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 /// @param paused whether workers get no leases
 /// @param crashesMax a record dies when this many deliveries in a row have ended without a report; 0 for no limit
 /// @param jitter whether each backoff is shortened by up to a half
+/// @param configurers who answers for the dead letters of each topic; entries are made from feature level 4 on
 public record QueueSettings(
         Map<String, Integer> topics,
         Start start,
@@ -35,7 +36,8 @@ public record QueueSettings(
         Map<String, String> labels,
         boolean paused,
         int crashesMax,
-        boolean jitter) {
+        boolean jitter,
+        Map<String, Configurer> configurers) {
     public static final QueueSettings DEFAULT = new QueueSettings(
             Map.of(),
             Start.EARLIEST,
@@ -50,11 +52,13 @@ public record QueueSettings(
             Map.of(),
             false,
             0,
-            false);
+            false,
+            Map.of());
 
     public QueueSettings {
         topics = Collections.unmodifiableMap(new TreeMap<>(topics));
         labels = Collections.unmodifiableMap(new TreeMap<>(labels));
+        configurers = Collections.unmodifiableMap(new TreeMap<>(configurers));
     }
 
     /// The wait before a record is delivered again, after `attempts` deliveries.
@@ -92,6 +96,7 @@ public record QueueSettings(
         private boolean paused;
         private int crashesMax;
         private boolean jitter;
+        private Map<String, Configurer> configurers;
 
         private Builder(QueueSettings from) {
             topics = from.topics;
@@ -108,6 +113,7 @@ public record QueueSettings(
             paused = from.paused;
             crashesMax = from.crashesMax;
             jitter = from.jitter;
+            configurers = from.configurers;
         }
 
         public Builder topics(Map<String, Integer> value) {
@@ -180,6 +186,11 @@ public record QueueSettings(
             return this;
         }
 
+        public Builder configurers(Map<String, Configurer> value) {
+            configurers = value;
+            return this;
+        }
+
         public QueueSettings build() {
             return new QueueSettings(
                     topics,
@@ -195,7 +206,8 @@ public record QueueSettings(
                     labels,
                     paused,
                     crashesMax,
-                    jitter);
+                    jitter,
+                    configurers);
         }
     }
 }

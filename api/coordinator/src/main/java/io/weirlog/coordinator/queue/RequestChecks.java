@@ -119,6 +119,11 @@ final class RequestChecks {
                         (long) label.getKey().length() + label.getValue().length())
                 .sum();
         within("the length of all configs", labelChars, 0, QueueLimits.LABEL_CHARS_MAX);
+        within(
+                "the length of the names and roles of all users who configured the dead topic",
+                Configurer.texts(settings).stream().mapToLong(String::length).sum(),
+                0,
+                QueueLimits.CONFIGURER_CHARS_MAX);
     }
 
     private void name(String of, String name) {

@@ -59,7 +59,7 @@ final class Selection {
                 }
             }
             boolean mayOpen = (ahead.isExpected() || !ahead.isEmpty())
-                    && (!source.ofDeadTopic() || queue.meta().kicks() > 0);
+                    && (!source.ofDeadTopic() || queue.letters().room(source) > 0);
             if (!mayOpen && source.firstReady().isEmpty()) {
                 candidates.remove(source);
             }
@@ -99,6 +99,7 @@ final class Selection {
     /// Joins adjacent runs of one epoch, so that a take of many small batches needs one slot.
     private Optional<Slot.Span> gather(Source source, Slot.Span first) {
         var ahead = source.lookahead();
+        long countMax = roomIn(source);
         long count = 0;
         long bytes = 0;
         for (var run = first; ; run = ahead.first(source)) {
@@ -110,7 +111,7 @@ final class Selection {
             long more = joins
                     ? reserve(
                             run,
-                            Math.min(run.count(), roomIn(source) - count),
+                            Math.min(run.count(), countMax - count),
                             take.wish().wholeBatches())
                     : 0;
             count += more;
@@ -144,18 +145,12 @@ final class Selection {
     }
 
     private long roomIn(Source source) {
-        return source.ofDeadTopic() ? Math.min(room, queue.meta().kicks()) : room;
+        return source.ofDeadTopic() ? Math.min(room, queue.letters().room(source)) : room;
     }
 
     private OpenSlot open(Source source, Slot.Span span) {
-        source.lookahead().dropBefore(span.end());
-        source.count(Totals.Kind.SKIPPED, span.start() - source.offset(), changes);
-        source.advance(span.end(), Optional.of(span.epoch()), changes);
+        queue.feed().pass(source, span, changes);
         room -= span.count();
-        if (source.ofDeadTopic()) {
-            var meta = queue.meta();
-            queue.store(meta.withLetters(meta.letters(), meta.kicks() - span.count()), changes);
-        }
         return queue.slots().open(source, span, changes);
     }
 

@@ -192,11 +192,10 @@ final class Settling {
     }
 
     private void complete(OpenSlot open, Changes changes) {
-        boolean moved = open.lease().ofMover();
-        finish(open, moved ? Totals.Kind.DEAD : Totals.Kind.DONE, changes);
-        if (moved && queue.settings().deadTopic().isPresent()) {
-            var meta = queue.meta();
-            queue.store(meta.withLetters(meta.letters() + open.count(), meta.kicks()), changes);
+        if (open.lease().ofMover()) {
+            queue.letters().moved(open, changes);
+        } else {
+            finish(open, Totals.Kind.DONE, changes);
         }
     }
 

@@ -262,7 +262,7 @@ final class Source {
     }
 
     QueueDescription.Backlog backlog() {
-        long unread = ofDeadTopic ? 0 : lookahead.unread(offset());
+        long unread = ofDeadTopic ? cursor.kick().letters() : lookahead.unread(offset());
         return new QueueDescription.Backlog(
                 unread,
                 readyRecords,

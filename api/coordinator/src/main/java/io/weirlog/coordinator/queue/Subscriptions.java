@@ -66,9 +66,10 @@ final class Subscriptions {
                 if (known.isEmpty() && !isAdded && --room < 0) {
                     break;
                 }
-                var start = isAdded ? start(partition, dead, settings, offsets) : Start.EARLIEST;
+                var start = isAdded ? start(partition, dead, queue.meta(), offsets) : Start.EARLIEST;
                 var source = known.orElseGet(() -> add(queue, partition, start, topics, changes));
                 if (source.ofDeadTopic() != dead) {
+                    queue.letters().left(source, true, changes);
                     queue.feed().restart(source, changes);
                 }
                 source.setRole(priority, dead);
@@ -84,14 +85,13 @@ final class Subscriptions {
         queue.setPostponesPartitions(queue.sources().size() < partitionCount(topicsOf(settings), topics));
     }
 
-    /// Older records in a dead topic are not the letters of this queue.
     private static Start start(
-            TopicPartition partition, boolean dead, QueueSettings settings, Map<TopicPartition, Offset> offsets) {
+            TopicPartition partition, boolean dead, QueueMeta meta, Map<TopicPartition, Offset> offsets) {
         var offset = offsets.get(partition);
         if (offset != null) {
             return new Start.At(offset);
         }
-        return dead ? Start.LATEST : settings.start();
+        return dead ? meta.letterState().startIn(partition) : meta.settings().start();
     }
 
     private static Source add(WorkQueue queue, TopicPartition partition, Start start, Topics topics, Changes changes) {
@@ -104,6 +104,7 @@ final class Subscriptions {
 
     private static void remove(WorkQueue queue, Source source, Topics topics, Changes changes) {
         boolean deleted = topics.name(source.partition().topicId()).isEmpty();
+        queue.letters().left(source, !deleted, changes);
         var totals = source.books().closed(deleted);
         queue.store(queue.meta().afterCursorsChanged(topics.metadataIndex(), queue.serial(), totals), changes);
         queue.remove(source, changes);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /// The takes of one queue: one waiting line, served in the order of arrival.
 final class Takes {
@@ -32,6 +33,10 @@ final class Takes {
 
     int waiting() {
         return waiting.size();
+    }
+
+    boolean anyWaits(Predicate<QueueRequest.Take> which) {
+        return waiting.values().stream().map(Waiter::take).anyMatch(which);
     }
 
     void pause(Source source, Changes changes) {

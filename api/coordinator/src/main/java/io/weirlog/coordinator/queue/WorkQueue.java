@@ -23,6 +23,9 @@ final class WorkQueue {
     private final Feed feed = new Feed(this);
     private final Takes takes = new Takes(this);
     private final Settling settling = new Settling(this);
+    private final Letters letters = new Letters(this);
+    private final Kicks kicks = new Kicks(this);
+    private final Obstacles obstacles = new Obstacles(this);
     private QueueMeta meta;
     private long serial;
     private boolean postponesPartitions;
@@ -71,6 +74,18 @@ final class WorkQueue {
 
     Takes takes() {
         return takes;
+    }
+
+    Letters letters() {
+        return letters;
+    }
+
+    Kicks kicks() {
+        return kicks;
+    }
+
+    Obstacles obstacles() {
+        return obstacles;
     }
 
     Settling settling() {
@@ -169,19 +184,15 @@ final class WorkQueue {
         settling.expire(changes);
         feed.demand(changes);
         takes.serve(changes);
+        letters.advance(changes);
         feed.demand(changes);
-        if (meta.kicks() > 0
-                && !postponesPartitions
-                && deadSources().allMatch(source -> source.lookahead().isDrained())) {
-            // The kicked letters were lost to retention. The rest of the kick must not apply to future ones.
-            store(meta.withLetters(meta.letters(), 0), changes);
-        }
         memory.charge();
     }
 
     /// When [#advance] has work; `Long.MAX_VALUE` for never.
     long nextMillis(long nowMillis) {
         long next = Math.min(feed.nextMillis(), takes.nextMillis(nowMillis));
+        next = Math.min(next, letters.nextMillis(nowMillis));
         if (postponesPartitions) {
             next = Math.min(next, nowMillis + Takes.MEMORY_CHECK_MILLIS);
         }

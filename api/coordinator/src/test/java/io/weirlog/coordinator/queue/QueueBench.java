@@ -77,7 +77,9 @@ final class QueueBench {
         var result = machine.step(event);
         result.parts().forEach(log::addAll);
         result.replies().forEach(reply -> replies.put(reply.number(), reply.reply()));
-        result.demands().forEach(demand -> lastDemands.put(demand.partition(), demand));
+        result.demands().stream()
+                .filter(demand -> !countsLetters(demand))
+                .forEach(demand -> lastDemands.put(demand.partition(), demand));
         result.demands().forEach(demand -> offer(demand, true));
     }
 
@@ -86,9 +88,15 @@ final class QueueBench {
         var offer = partition.answer(demand, demand.recordsMax());
         if (mayWait && SimPartition.waits(demand, offer)) {
             partition.watch(() -> offer(demand, false));
-        } else if (!silent.contains(partition) && demand.equals(lastDemands.get(partition.id))) {
+        } else if (!silent.contains(partition)
+                && (countsLetters(demand) || demand.equals(lastDemands.get(partition.id)))) {
             ask(new QueueRequest.Offered(demand, offer));
         }
+    }
+
+    /// Whether a [LetterScan] has sent the demand. Tests use no negative incarnations.
+    static boolean countsLetters(Demand demand) {
+        return demand.ticket() < 0;
     }
 
     Demand lastDemand(SimPartition partition) {

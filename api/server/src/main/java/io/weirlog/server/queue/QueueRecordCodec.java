@@ -121,6 +121,7 @@ final class QueueRecordCodec {
                 .setControls(meta.controls())
                 .setLetters(meta.letters())
                 .setKicks(meta.kicks());
+        LetterCodec.add(meta.letterState(), record);
         for (var applied : meta.requests()) {
             record.addRequests(QueueMetaRecord.Applied.newBuilder()
                     .setRequestId(Uuids.bytes(applied.request()))
@@ -144,6 +145,7 @@ final class QueueRecordCodec {
                 .setPaused(settings.paused())
                 .setMaxCrashes(settings.crashesMax())
                 .setJitter(settings.jitter())
+                .addAllConfigurers(LetterCodec.values(settings.configurers()))
                 .putAllLabels(settings.labels())
                 .build();
     }
@@ -168,6 +170,7 @@ final class QueueRecordCodec {
                 .setRepeatsBefore(cursor.marks().repeatsBefore())
                 .addAllDroppedOffsets(cursor.marks().dropped())
                 .setTotals(TotalsCodec.value(cursor.totals()));
+        LetterCodec.add(cursor.kick(), record);
         cursor.unresolved().ifPresent(start -> record.setUnresolved(value(start)));
         for (var each : cursor.position().epochs()) {
             record.addEpochs(QueueCursorRecord.EpochEnd.newBuilder()
@@ -192,7 +195,8 @@ final class QueueRecordCodec {
                 record.getLetters(),
                 record.getKicks(),
                 requests,
-                record.getControls());
+                record.getControls(),
+                LetterCodec.state(record));
     }
 
     private static QueueSettings settings(QueueSettingsRecord record) throws MalformedRecordException {
@@ -210,7 +214,8 @@ final class QueueRecordCodec {
                 record.getLabelsMap(),
                 record.getPaused(),
                 record.getMaxCrashes(),
-                record.getJitter());
+                record.getJitter(),
+                LetterCodec.configurers(record.getConfigurersList()));
     }
 
     private static Start start(QueueStartRecord record) throws MalformedRecordException {
@@ -235,6 +240,7 @@ final class QueueRecordCodec {
                 record.hasUnresolved() ? Optional.of(start(record.getUnresolved())) : Optional.empty(),
                 new Position(record.getOffset(), record.getFloor(), epochs),
                 TotalsCodec.totals(record.getTotals()),
-                new Cursor.Marks(record.getRepeatsBefore(), record.getDroppedOffsetsList()));
+                new Cursor.Marks(record.getRepeatsBefore(), record.getDroppedOffsetsList()),
+                LetterCodec.kick(record.getKick()));
     }
 }

@@ -71,6 +71,7 @@ final class SlotCodec {
             case BURIED -> QueueSlotRecord.Cause.CAUSE_BURIED;
             case ATTEMPTS_EXHAUSTED -> QueueSlotRecord.Cause.CAUSE_ATTEMPTS_EXHAUSTED;
             case LEASE_EXPIRED -> QueueSlotRecord.Cause.CAUSE_LEASE_EXPIRED;
+            case REDRIVEN -> QueueSlotRecord.Cause.CAUSE_REDRIVEN;
         };
         return QueueSlotRecord.Death.newBuilder()
                 .setCause(cause)
@@ -130,6 +131,7 @@ final class SlotCodec {
             case CAUSE_BURIED -> Death.Cause.BURIED;
             case CAUSE_ATTEMPTS_EXHAUSTED -> Death.Cause.ATTEMPTS_EXHAUSTED;
             case CAUSE_LEASE_EXPIRED -> Death.Cause.LEASE_EXPIRED;
+            case CAUSE_REDRIVEN -> Death.Cause.REDRIVEN;
             case CAUSE_UNSPECIFIED, UNRECOGNIZED ->
                 throw new MalformedRecordException("a job has died of an unknown cause");
         };

@@ -12,6 +12,7 @@ import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.group.LastTransaction;
 import io.weirlog.coordinator.queue.Cursor;
 import io.weirlog.coordinator.queue.Death;
+import io.weirlog.coordinator.queue.LetterState;
 import io.weirlog.coordinator.queue.Position;
 import io.weirlog.coordinator.queue.QueueMeta;
 import io.weirlog.coordinator.queue.QueueRecord;
@@ -77,11 +78,23 @@ class QueueRecordCodecTest {
                 Map.of("k", "v"),
                 false,
                 0,
-                false);
+                false,
+                Map.of());
         var records = new ArrayList<QueueRecord>();
         records.add(new QueueRecord.QueueChanged(
                 "q",
-                new QueueMeta(1, "u", settings, 4, 5, TOTALS, 7, 8, List.of(new QueueMeta.Applied(ID, 9)), false)));
+                new QueueMeta(
+                        1,
+                        "u",
+                        settings,
+                        4,
+                        5,
+                        TOTALS,
+                        7,
+                        8,
+                        List.of(new QueueMeta.Applied(ID, 9)),
+                        false,
+                        LetterState.NONE)));
         records.add(cursor(Optional.empty()));
         List.of(Start.EARLIEST, Start.LATEST, new Start.At(Offset.ZERO), new Start.Time(9))
                 .forEach(start -> records.add(cursor(Optional.of(start))));

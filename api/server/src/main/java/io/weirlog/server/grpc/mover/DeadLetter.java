@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.mover;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.Death;
 import io.weirlog.coordinator.queue.QueueReply;
@@ -63,6 +64,7 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
             case BURIED -> "buried";
             case ATTEMPTS_EXHAUSTED -> "attempts-exhausted";
             case LEASE_EXPIRED -> "lease-expired";
+            case REDRIVEN -> throw new InvariantViolation("Q12: a redriven letter is copied to the dead topic");
         };
     }
 }

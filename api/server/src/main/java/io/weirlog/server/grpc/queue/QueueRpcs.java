@@ -75,7 +75,10 @@ final class QueueRpcs {
             ChangeQueueRequest::getQueue,
             QueueRpcs::change,
             (reply, coordinator) -> ChangeQueueResponse.newBuilder()
-                    .setJobs(reply instanceof QueueReply.Controlled(var jobs) ? jobs : 0)
+                    .setJobs(
+                            reply instanceof QueueReply.Controlled(var jobs)
+                                    ? jobs
+                                    : reply instanceof QueueReply.Kicked(var letters) ? letters : 0)
                     .setCoordinator(coordinator)
                     .build());
     static final CoordinatorCall<DescribeQueueRequest, DescribeQueueResponse, QueueRequest, QueueReply> DESCRIBE = call(
@@ -153,6 +156,7 @@ final class QueueRpcs {
             case DROP_JOB -> control.apply(onJob(message.getDropJob(), Action.DropJob::new));
             case RETRY_JOB -> control.apply(onJob(message.getRetryJob(), Action.RetryJob::new));
             case RETRY_ALL -> control.apply(new Action.RetryAll());
+            case REDRIVE -> new QueueRequest.Kick(queue, request, message.getRedrive(), true);
             case CHANGE_NOT_SET -> throw ProblemException.invalid("the request names no change");
         };
     }

@@ -1,0 +1,49 @@
+package io.weirlog.coordinator.queue;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// The client that made a queue copy the dead jobs of a topic. Movers act with its present rights.
+///
+/// @param roles those that its token claimed, sorted
+/// @param host its IP address; empty if it had none
+public record Configurer(String user, Login login, List<String> roles, String host) {
+    public enum Login {
+        /// The client had no login, or only its name was kept.
+        UNKNOWN,
+        USER,
+        ADMIN_TOKEN
+    }
+
+    public Configurer {
+        roles = List.copyOf(roles);
+    }
+
+    static Configurer named(String user) {
+        return new Configurer(user, Login.UNKNOWN, List.of(), "");
+    }
+
+    /// Makes this client answer for the topics that it adds, and for all topics if it names the dead topic. Other
+    /// changes lend no rights: an administrator who alters the lease must not restart a forbidden copy.
+    public QueueSettings signed(QueueSettings before, QueueSettings after, boolean namesDeadTopic) {
+        var all = new TreeMap<>(after.configurers());
+        for (var topic : after.topics().keySet()) {
+            if (namesDeadTopic || !before.topics().containsKey(topic)) {
+                all.put(topic, this);
+            }
+        }
+        all.keySet()
+                .removeIf(
+                        topic -> after.deadTopic().isEmpty() || !after.topics().containsKey(topic));
+        return after.toBuilder().configurers(all).build();
+    }
+
+    /// Returns the texts that the settings keep for their configurers.
+    static List<String> texts(QueueSettings settings) {
+        return settings.configurers().values().stream()
+                .distinct()
+                .flatMap(each -> Stream.concat(Stream.of(each.user, each.host), each.roles.stream()))
+                .toList();
+    }
+}

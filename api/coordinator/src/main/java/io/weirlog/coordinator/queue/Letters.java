@@ -1,0 +1,196 @@
+package io.weirlog.coordinator.queue;
+
+import io.weirlog.common.Offset;
+import java.util.Optional;
+
+/// Decides how far a queue reads its dead topic: up to the [KickRange] of each partition. Below feature level 4 all
+/// partitions share one count instead, [QueueMeta#kicks].
+final class Letters {
+    /// A partition has at most this many redriven letters open.
+    private static final int REDRIVEN_MAX = 2000;
+
+    private static final Death REDRIVEN = new Death(Death.Cause.REDRIVEN, "");
+
+    private final WorkQueue queue;
+
+    /// False spares each step a pass over the partitions.
+    private boolean mayHaveRanges = true;
+
+    Letters(WorkQueue queue) {
+        this.queue = queue;
+    }
+
+    /// Returns how many consecutive offered records of the dead topic a take may pass, from the first one on.
+    long room(Source source) {
+        if (!queue.hasControls()) {
+            return queue.meta().kicks();
+        }
+        return source.cursor().kick().redrives() ? 0 : lettersLeft(source);
+    }
+
+    /// Returns an upper bound of the kicked letters that the log still has.
+    private static long lettersLeft(Source source) {
+        var range = source.cursor().kick();
+        var ahead = source.lookahead();
+        long next = ahead.isEmpty() ? source.offset() : ahead.first(source).start();
+        return ahead.isDrained() ? 0 : Math.clamp(range.end() - next, 0, range.letters());
+    }
+
+    boolean wantsRecords(Source source) {
+        return (queue.hasControls()
+                        ? source.cursor().kick().letters()
+                        : queue.meta().kicks())
+                > 0;
+    }
+
+    /// Whether the feed must follow the retention of a partition of the dead topic.
+    boolean watches(Source source) {
+        return wantsRecords(source) || (queue.hasControls() && queue.meta().letters() > 0);
+    }
+
+    /// Notes that the cursor has passed kicked letters.
+    void passed(Source source, long letters, Changes changes) {
+        if (queue.hasControls()) {
+            source.store(source.cursor().with(source.cursor().kick().minus(letters)), changes);
+        } else {
+            store(queue.meta().letters(), queue.meta().kicks() - letters, changes);
+        }
+    }
+
+    /// Sees each of the feed's offers before it moves the cursor.
+    void observe(Source source, Offer offer, Changes changes) {
+        if (!source.ofDeadTopic() || offer instanceof Offer.Failed) {
+            return;
+        }
+        var cursor = source.cursor();
+        var range = cursor.kick();
+        boolean trims =
+                offer instanceof Offer.Records records && records.logStart().value() > source.offset();
+        if (trims && range.letters() > 0) {
+            source.store(cursor.with(new KickRange(range.end(), range.letters(), range.redrives(), true)), changes);
+        }
+        if (trims || offer instanceof Offer.Truncated || cursor.unresolved().isPresent()) {
+            queue.kicks().recount(changes);
+        }
+    }
+
+    /// Finishes records whose mover has committed. A redriven letter is no job: the new record in its topic is one.
+    void moved(OpenSlot open, Changes changes) {
+        boolean redriven = open.slot().death().equals(Optional.of(REDRIVEN));
+        queue.settling().finish(open, redriven ? Totals.Kind.SKIPPED : Totals.Kind.DEAD, changes);
+        if (!redriven && queue.settings().deadTopic().isPresent()) {
+            store(queue.meta().letters() + open.count(), queue.meta().kicks(), changes);
+        }
+    }
+
+    void store(long letters, long kicks, Changes changes) {
+        if (queue.hasControls() && letters > 0) {
+            queue.deadSources().forEach(source -> queue.feed().watch(source, changes));
+        }
+        queue.store(queue.meta().withLetters(letters, kicks), changes);
+    }
+
+    /// Extends a partition's range by the letters that a scan has counted after it.
+    void kick(LetterScan.Counted more, boolean redrives, Changes changes) {
+        var source = more.source();
+        var old = source.cursor().kick();
+        if (more.letters() > 0 || (redrives && old.letters() > 0)) {
+            var range = new KickRange(
+                    Math.max(old.end(), more.end()), old.letters() + more.letters(), redrives, old.trimmed());
+            source.store(source.cursor().with(range), changes);
+            queue.feed().restart(source, changes);
+            mayHaveRanges = true;
+        }
+    }
+
+    /// Notes that a partition no longer belongs to the dead topic. If it still exists, its unfinished letters can be
+    /// kicked once its topic is set again.
+    void left(Source source, boolean exists, Changes changes) {
+        if (!source.ofDeadTopic() || !queue.hasControls()) {
+            return;
+        }
+        queue.kicks().recount(changes);
+        if (exists) {
+            source.store(source.cursor().with(KickRange.NONE), changes);
+            long offset = source.firstOpen().map(OpenSlot::start).orElse(source.offset());
+            if (source.cursor().unresolved().orElse(new Start.At(new Offset(offset))) instanceof Start.At(var start)) {
+                var meta = queue.meta();
+                queue.store(meta.with(meta.letterState().remembering(source.partition(), start.value())), changes);
+            }
+        }
+    }
+
+    /// A redrive that lacks room checks again, because other queues free memory without an event for this one.
+    long nextMillis(long nowMillis) {
+        boolean redrives = queue.hasControls()
+                && mayHaveRanges
+                && queue.deadSources().anyMatch(source -> source.cursor().kick().redrives());
+        return Math.min(
+                queue.kicks().nextMillis(nowMillis), redrives ? nowMillis + Takes.MEMORY_CHECK_MILLIS : Long.MAX_VALUE);
+    }
+
+    void advance(Changes changes) {
+        if (queue.hasControls()) {
+            if (mayHaveRanges) {
+                var kicked = queue.deadSources().filter(this::wantsRecords).toList();
+                mayHaveRanges = !kicked.isEmpty();
+                for (var source : kicked) {
+                    redrive(source, changes);
+                    countMissing(source, changes);
+                }
+            }
+            queue.kicks().advance(changes);
+        } else if (queue.meta().kicks() > 0
+                && !queue.postponesPartitions()
+                && queue.deadSources().allMatch(source -> source.lookahead().isDrained())) {
+            // The kicked letters were lost to retention. The rest of the kick must not apply to future ones.
+            store(queue.meta().letters(), 0, changes);
+        }
+    }
+
+    /// Opens redriven letters for the movers. They lock no key, and leave half of the room to other jobs.
+    private void redrive(Source source, Changes changes) {
+        var ahead = source.lookahead();
+        while (source.cursor().kick().redrives() && !ahead.isEmpty()) {
+            var run = ahead.first(source);
+            long room = Math.min(REDRIVEN_MAX, Math.ceilDiv(queue.room(), 2))
+                    - source.backlog().dying();
+            int count = (int) Math.min(Math.min(run.count(), lettersLeft(source)), room);
+            if (count <= 0) {
+                return;
+            }
+            var span = new Slot.Span(
+                    run.partition(),
+                    run.generation(),
+                    run.start(),
+                    count,
+                    run.epoch(),
+                    run.bytesEach(),
+                    run.timestampMillis(),
+                    Offer.Run.NO_KEY);
+            queue.feed().pass(source, span, changes);
+            var open = queue.slots().open(source, span, changes);
+            queue.slots().replace(open, open.with(open.slot().dying(REDRIVEN), changes.nowMillis()), changes);
+            queue.feed().consumed(source, changes);
+            changes.mayEndPart();
+        }
+    }
+
+    /// Counts the kicked letters that the log has lost. The cursor takes their offsets for gaps.
+    private void countMissing(Source source, Changes changes) {
+        var range = source.cursor().kick();
+        long missing = range.letters() - lettersLeft(source);
+        if (missing > 0) {
+            var cause = range.trimmed() ? Totals.Kind.GONE_BY_RETENTION : Totals.Kind.GONE_BY_COMPACTION;
+            if (source.lookahead()
+                    .end()
+                    .filter(end -> end.value() < range.end())
+                    .isPresent()) {
+                cause = Totals.Kind.GONE_BY_TRUNCATION;
+            }
+            source.store(source.cursor().with(range.minus(missing)).counting(Totals.Kind.SKIPPED, -missing), changes);
+            source.count(cause, missing, changes);
+            queue.kicks().recount(changes);
+        }
+    }
+}

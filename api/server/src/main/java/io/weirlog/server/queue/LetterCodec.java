@@ -1,0 +1,89 @@
+package io.weirlog.server.queue;
+
+import io.weirlog.coordinator.queue.Configurer;
+import io.weirlog.coordinator.queue.KickRange;
+import io.weirlog.coordinator.queue.LetterState;
+import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.storage.v1.QueueConfigurerRecord;
+import io.weirlog.storage.v1.QueueCursorRecord;
+import io.weirlog.storage.v1.QueueMetaRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Encodes the parts of a queue's records that concern dead letters. Empty parts add no bytes.
+public final class LetterCodec {
+    private LetterCodec() {}
+
+    static void add(LetterState state, QueueMetaRecord.Builder record) {
+        record.setLettersCounted(state.counted());
+        for (var each : state.former()) {
+            record.addFormerPositionsBuilder()
+                    .setPartition(SlotCodec.value(each.partition()))
+                    .setOffset(each.offset());
+        }
+    }
+
+    static LetterState state(QueueMetaRecord record) throws MalformedRecordException {
+        var former = new ArrayList<LetterState.Former>();
+        for (var each : record.getFormerPositionsList()) {
+            former.add(new LetterState.Former(SlotCodec.partition(each.getPartition()), each.getOffset()));
+        }
+        return new LetterState(record.getLettersCounted(), former);
+    }
+
+    static void add(KickRange kick, QueueCursorRecord.Builder record) {
+        if (kick.letters() > 0) {
+            record.getKickBuilder()
+                    .setEndOffset(kick.end())
+                    .setLetters(kick.letters())
+                    .setRedrives(kick.redrives())
+                    .setTrimmed(kick.trimmed());
+        }
+    }
+
+    static KickRange kick(QueueCursorRecord.Kick kick) {
+        return kick.getLetters() > 0
+                ? new KickRange(kick.getEndOffset(), kick.getLetters(), kick.getRedrives(), kick.getTrimmed())
+                : KickRange.NONE;
+    }
+
+    /// Writes each configurer once, with all of its topics.
+    static List<QueueConfigurerRecord> values(Map<String, Configurer> configurers) {
+        var records = new LinkedHashMap<Configurer, QueueConfigurerRecord.Builder>();
+        configurers.forEach(
+                (topic, who) -> records.computeIfAbsent(who, LetterCodec::value).addTopics(topic));
+        return records.values().stream()
+                .map(QueueConfigurerRecord.Builder::build)
+                .toList();
+    }
+
+    static Map<String, Configurer> configurers(List<QueueConfigurerRecord> records) {
+        var configurers = new HashMap<String, Configurer>();
+        for (var record : records) {
+            var who = configurer(record);
+            record.getTopicsList().forEach(topic -> configurers.put(topic, who));
+        }
+        return configurers;
+    }
+
+    public static QueueConfigurerRecord.Builder value(Configurer who) {
+        return QueueConfigurerRecord.newBuilder()
+                .setUser(who.user())
+                .setLoggedIn(who.login() != Configurer.Login.UNKNOWN)
+                .setAdminToken(who.login() == Configurer.Login.ADMIN_TOKEN)
+                .addAllClaimedRoles(who.roles())
+                .setHost(who.host());
+    }
+
+    public static Configurer configurer(QueueConfigurerRecord record) {
+        var login = record.getAdminToken() ? Configurer.Login.ADMIN_TOKEN : Configurer.Login.USER;
+        return new Configurer(
+                record.getUser(),
+                record.getLoggedIn() ? login : Configurer.Login.UNKNOWN,
+                record.getClaimedRolesList(),
+                record.getHost());
+    }
+}
