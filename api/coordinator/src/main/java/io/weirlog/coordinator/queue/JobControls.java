@@ -99,7 +99,9 @@ final class JobControls {
         if (!mayBeUnfinished(source, offset)) {
             return new QueueReply.Controlled(0);
         }
-        if (offset == source.offset() && !source.ofDeadTopic()) {
+        if (offset == source.offset()
+                && !source.ofDeadTopic()
+                && (!source.lookahead().isEmpty() || source.trouble().isPresent())) {
             // A damaged job may never be offered, so a mark would not get the cursor past it.
             var epoch = source.lookahead().isEmpty()
                     ? Optional.<LeaderEpoch>empty()

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
+import io.weirlog.coordinator.queue.QueueRequest.Action;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,8 @@ final class JobModel {
     Totals totals = Totals.ZERO;
 
     long nowMillis;
+    long wallMillis;
+    boolean controls;
 
     enum Phase {
         READY,
@@ -37,6 +40,7 @@ final class JobModel {
         final Identity identity;
         Phase phase = Phase.READY;
         int attempts;
+        int crashes;
         long leaseNumber;
         Slot.Lease lease = new Slot.Lease(new UUID(0, 0), "", 0, false);
         boolean receiptCounts;
@@ -66,6 +70,7 @@ final class JobModel {
         void load(Slot slot, Moment now) {
             phase = phaseOf(slot);
             attempts = slot.attempts();
+            crashes = slot.crashes();
             leaseNumber = slot.lastLease();
             lease = slot.lease().orElse(lease);
             receiptCounts = slot.lease().isPresent();
@@ -79,6 +84,7 @@ final class JobModel {
 
         boolean isAsIn(Slot slot) {
             return phase == phaseOf(slot)
+                    && crashes == slot.crashes()
                     && attempts == slot.attempts()
                     && leaseNumber == slot.lastLease()
                     && dying == slot.death().isPresent()
@@ -165,7 +171,7 @@ final class JobModel {
 
     void apply(Job job, Verdict verdict) {
         boolean ofMover = job.lease.ofMover();
-        job.dying = ofMover;
+        resume(job);
         job.phase = Phase.READY;
         job.receiptCounts = verdict instanceof Verdict.Extend;
         switch (verdict) {
@@ -180,25 +186,75 @@ final class JobModel {
             }
             case Verdict.Retry(var after, var _) -> {
                 totals = totals.plus(Totals.Kind.RETRIED, ofMover ? 0 : 1);
-                waitFor(
-                        job,
-                        after.orElse(
-                                Math.min(settings.backoffMillisMax(), settings.backoffMillis() << (job.attempts - 1))));
+                waitFor(job, after.orElse(backoffMillis(job)));
             }
-            case Verdict.Lost _ -> totals = totals.plus(Totals.Kind.RETRIED, 1);
+            case Verdict.Lost _ -> {
+                totals = totals.plus(Totals.Kind.RETRIED, 1);
+                crash(job);
+            }
             case Verdict.Extend(var wished, var _) -> {
                 long millis = wished.orElse(job.lease.millis());
                 job.phase = Phase.LEASED;
                 job.dueMillis = nowMillis + millis;
                 job.lease = new Slot.Lease(
-                        job.lease.request(), job.lease.holder(), Math.max(millis, job.lease.millis()), ofMover);
+                        job.lease.request(),
+                        job.lease.holder(),
+                        Math.max(millis, job.lease.millis()),
+                        ofMover,
+                        job.lease.deliveredWallMillis());
             }
         }
+    }
+
+    /// Takes back the effects of an expiry when its worker reports after all.
+    void resume(Job job) {
+        job.dying = job.lease.ofMover();
+        job.crashes -= job.isHeld() || job.dying || job.crashes == 0 ? 0 : 1;
+    }
+
+    private void crash(Job job) {
+        job.crashes += controls && (settings.crashesMax() > 0 || hasUsedSharedAttempts(job)) ? 1 : 0;
+    }
+
+    private boolean hasUsedSharedAttempts(Job job) {
+        return job.attempts >= 3 || 2 * job.attempts >= settings.attemptsMax();
+    }
+
+    /// Follows the raise to feature level 4.
+    void raise() {
+        controls = true;
+        where(job -> job.phase == Phase.READY && hasUsedSharedAttempts(job)).forEach(job -> job.crashes = 1);
+    }
+
+    private long backoffMillis(Job job) {
+        long whole = Math.min(settings.backoffMillisMax(), settings.backoffMillis() << (job.attempts - 1));
+        long chosen = Attempts.backoffMillis(settings, job.attempts, job.lease.request(), wallMillis);
+        return settings.jitter() ? Math.clamp(chosen, whole / 2, whole) : whole;
+    }
+
+    /// Returns the number of jobs that the action changes.
+    int control(Action action) {
+        Predicate<Job> waits = job -> job.phase == Phase.WAITING && !job.dying;
+        List<Job> changed = switch (action) {
+            case Action.SetPaused _ -> List.of();
+            case Action.DropJob(var partition, var offset) ->
+                job(partition, offset.value()).filter(job -> job.phase != Phase.PENDING).stream()
+                        .toList();
+            case Action.RetryJob(var partition, var offset) ->
+                job(partition, offset.value()).filter(waits).stream().toList();
+            case Action.RetryAll _ -> where(waits);
+        };
+        changed.forEach(
+                action instanceof Action.DropJob
+                        ? job -> finish(job, Totals.Kind.GONE)
+                        : job -> job.phase = Phase.READY);
+        return changed.size();
     }
 
     private void waitFor(Job job, long millis) {
         job.phase = Phase.WAITING;
         job.dueMillis = nowMillis + millis;
+        job.crashes = 0;
     }
 
     private void finish(Job job, Totals.Kind kind) {
@@ -212,12 +268,18 @@ final class JobModel {
             var job = jobs.get(i);
             if ((job.phase == Phase.LEASED || job.phase == Phase.WAITING) && job.dueMillis <= nowMillis) {
                 totals = totals.plus(Totals.Kind.EXPIRED, job.isWithWorker() ? 1 : 0);
+                if (job.isWithWorker()) {
+                    crash(job);
+                }
                 job.phase = Phase.READY;
             }
             if (job.phase != Phase.LEASED) {
                 job.call = OptionalLong.empty();
             }
-            if (!job.isHeld() && !job.dying && job.attempts >= settings.attemptsMax()) {
+            if (!job.isHeld()
+                    && !job.dying
+                    && (job.attempts >= settings.attemptsMax()
+                            || (settings.crashesMax() > 0 && job.crashes >= settings.crashesMax()))) {
                 job.dying = true;
                 job.phase = Phase.READY;
             }

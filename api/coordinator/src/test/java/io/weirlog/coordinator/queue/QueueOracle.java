@@ -43,6 +43,12 @@ final class QueueOracle {
             unaccountedByGeneration.clear();
         }
         stored.cursors.forEach((partition, cursor) -> {
+            long passed = cursor.position().offset() - cursor.totals().skipped();
+            check(
+                    !stored.hasControls()
+                            || cursor.totals().intake().sum() == passed - stored.unaccounted(partition, cursor),
+                    "Q3: the stored books do not balance: %s",
+                    cursor);
             if (stored.meta.isPresent() && cursor.unresolved().isEmpty()) {
                 long now = stored.unaccounted(partition, cursor);
                 var before = unaccountedByGeneration.put(cursor.generation(), now);
@@ -54,7 +60,11 @@ final class QueueOracle {
     /// @param isAtRest false while the machine has work left for this moment
     void stepped(QueueEvent event, QueueResult result, boolean isAtRest) {
         model.nowMillis = event.now().monotonicMillis();
+        model.wallMillis = event.now().wallMillis();
         followSettings();
+        if (!model.controls && stored.hasControls()) {
+            model.raise();
+        }
         if (event instanceof QueueEvent.Requested(var _, var number, var request)) {
             dropMoved(request instanceof QueueRequest.Seek, request instanceof QueueRequest.Alter);
             var reply = result.replies().stream()
@@ -89,6 +99,7 @@ final class QueueOracle {
         long incarnation = stored.meta.map(QueueMeta::incarnation).orElse(0L);
         if (incarnation != model.incarnation) {
             model.incarnation = incarnation;
+            model.controls = stored.hasControls();
             model.jobs.clear();
             model.pausedUntil.clear();
             model.totals = stored.totals();
@@ -157,6 +168,12 @@ final class QueueOracle {
             case QueueRequest.Withdraw withdraw ->
                 model.where(job -> job.isWithWorker() && job.call.equals(OptionalLong.of(withdraw.call())))
                         .forEach(job -> model.apply(job, Verdict.GIVE_BACK));
+            case QueueRequest.Control control -> {
+                if (reply.orElseThrow() instanceof QueueReply.Controlled(var jobs)) {
+                    check(jobs == model.control(control.action()), "Q3: %s has changed %d jobs", control, jobs);
+                    sim.count(jobs > 0 ? control.action().getClass().getSimpleName() : "controls without jobs");
+                }
+            }
             case QueueRequest.Hold hold -> hold(hold, reply.orElseThrow());
             case QueueRequest.EndTransaction end ->
                 model.where(job -> job.phase == Phase.PENDING
@@ -176,7 +193,6 @@ final class QueueOracle {
                     QueueRequest.Alter _,
                     QueueRequest.Seek _,
                     QueueRequest.Kick _,
-                    QueueRequest.Control _,
                     QueueRequest.Delete _,
                     QueueRequest.ListQueues _,
                     QueueRequest.EndWait _,
@@ -207,8 +223,8 @@ final class QueueOracle {
         check(accepted == (held.size() == hold.receipts().size()), "Q9: %s for %s", reply, hold);
         if (accepted) {
             for (var job : held) {
+                model.resume(job);
                 job.phase = Phase.PENDING;
-                job.dying = job.lease.ofMover();
                 job.transaction = hold.transaction();
             }
         }
@@ -225,6 +241,14 @@ final class QueueOracle {
                 living(Phase.PENDING),
                 model.where(job -> job.dying).size());
         check(expected.equals(queue.backlog()), "Q3: %s is described as %s", expected, queue.backlog());
+        check(
+                !model.controls
+                        || queue.totals().intake().sum()
+                                        + stored.meta.orElseThrow().kicks()
+                                == queue.backlog().lag() + queue.totals().finished(),
+                "Q3: the books do not balance: %s and %s",
+                queue.totals(),
+                queue.backlog());
         queue.full().ifPresent(limit -> sim.count("full: " + limit));
     }
 
@@ -249,7 +273,9 @@ final class QueueOracle {
                 totals.gone(),
                 totals.skipped(),
                 model.totals.retried(),
-                model.totals.expired());
+                model.totals.expired(),
+                totals.goneBy(),
+                totals.intake());
         check(stored.meta.isEmpty() || totals.equals(expected), "Q3: %s instead of %s", totals, expected);
     }
 }

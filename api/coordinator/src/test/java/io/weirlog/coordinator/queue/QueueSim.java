@@ -52,6 +52,16 @@ final class QueueSim {
 
     Result run() {
         SimOperator.TOPICS.forEach(topics::addPartition);
+        // Most runs begin at feature level 4; some reach it while faults are on, and some never do.
+        int raise = random.nextInt(4);
+        if (raise < 2) {
+            topics.raise();
+        } else if (raise == 2) {
+            time.after(random.nextLong(FAULT_MILLIS), () -> {
+                topics.raise();
+                announceTopics();
+            });
+        }
         coordinator.topicsChanged(topics.now());
         var operator = new SimOperator(this);
         int producers = 0;
@@ -135,6 +145,16 @@ final class QueueSim {
     /// Sends a request once, and ignores its reply.
     void tell(QueueRequest request) {
         send(() -> coordinator.ask(request, this::countRefusal));
+    }
+
+    /// Returns the state that the current coordinator has written.
+    StoredState.Queue written(String queue) {
+        return coordinator.written(queue);
+    }
+
+    /// Applies an action without delay, so that it meets the state for which it was chosen.
+    void control(String queue, QueueRequest.Action action) {
+        coordinator.ask(new QueueRequest.Control(queue, newId(), action), this::countRefusal);
     }
 
     /// Repeats a request until a loaded coordinator has answered it.

@@ -53,6 +53,10 @@ final class SimCoordinator {
         return new Moment(sim.time.nowMillis() + monotonicSkewMillis, sim.time.nowMillis() + wallSkewMillis);
     }
 
+    StoredState.Queue written(String queue) {
+        return stored.queue(queue);
+    }
+
     void topicsChanged(Topics topics) {
         if (!ended) {
             handle(new QueueEvent.TopicsChanged(now(), topics));

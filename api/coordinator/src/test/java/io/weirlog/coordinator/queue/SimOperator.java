@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.QueueRequest.Action;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ final class SimOperator {
                 this::alter,
                 this::alter,
                 this::seek,
+                this::control,
+                this::control,
                 this::kick,
                 this::kick,
                 this::recreateQueue,
@@ -44,6 +47,8 @@ final class SimOperator {
     void act() {
         if (sim.isCalm()) {
             sim.topics.existing().forEach(partition -> partition.endTransaction(SimPartition.Kind.COMMITTED));
+            // The delay lets a new coordinator get its metadata.
+            sim.time.after(200, () -> sim.queues.forEach(queue -> sim.control(queue, new Action.SetPaused(false))));
             return;
         }
         if (random.nextInt(5) < 2) {
@@ -75,7 +80,10 @@ final class SimOperator {
     }
 
     private QueueSettings settings() {
+        boolean controls = sim.topics.now().hasQueueControls();
         return QueueSettings.DEFAULT.toBuilder()
+                .crashesMax(controls ? sim.any(List.of(0, 2, 3)) : 0)
+                .jitter(controls && random.nextBoolean())
                 .topics(random.nextInt(4) == 0 ? Map.of("mail", 0) : Map.of("mail", 0, "urgent", random.nextInt(2)))
                 .start(random.nextInt(4) == 0 ? Start.LATEST : Start.EARLIEST)
                 .leaseMillis(random.nextInt(100, 400))
@@ -97,6 +105,20 @@ final class SimOperator {
                 .ordered(old.ordered() != changesOrder)
                 .build();
         sim.call(new QueueRequest.Alter(sim.any(sim.queues), sim.newId(), change, Map.of()), 0, _ -> {});
+    }
+
+    private void control() {
+        var queue = sim.any(sim.queues);
+        var choices =
+                new ArrayList<Action>(List.of(new Action.SetPaused(random.nextInt(3) == 0), new Action.RetryAll()));
+        var slots = List.copyOf(sim.written(queue).slots.values());
+        if (!slots.isEmpty()) {
+            var span = sim.any(slots).span();
+            var offset = new Offset(random.nextLong(span.start(), span.end()));
+            choices.add(new Action.DropJob(span.partition(), offset));
+            choices.add(new Action.RetryJob(span.partition(), offset));
+        }
+        sim.control(queue, sim.any(choices));
     }
 
     private void seek() {

@@ -35,12 +35,13 @@ final class SimWorker {
     void take(List<Settlement> settlements) {
         var random = sim.random;
         var wish = new QueueRequest.Wish(
-                random.nextInt(1, 9),
-                sim.fails(20) ? random.nextInt(1, 500) : 1 << 20,
-                sim.isCalm() ? 20_000 : random.nextInt(4) * 200,
-                sim.fails(20) ? OptionalLong.of(random.nextInt(1, 400)) : OptionalLong.empty(),
-                somePartitions(),
-                style == Style.SHARE_MEMBER && random.nextBoolean());
+                        random.nextInt(1, 9),
+                        sim.fails(20) ? random.nextInt(1, 500) : 1 << 20,
+                        sim.isCalm() ? 20_000 : random.nextInt(4) * 200,
+                        sim.fails(20) ? OptionalLong.of(random.nextInt(1, 400)) : OptionalLong.empty(),
+                        somePartitions(),
+                        style == Style.SHARE_MEMBER && random.nextBoolean())
+                .passingSuspects(sim.fails(20));
         var take = new QueueRequest.Take(queue, sim.newId(), 0, name, settlements, wish);
         if (sim.fails(5)) {
             sim.tell(new QueueRequest.EndWait(queue, take.request()));
@@ -112,7 +113,7 @@ final class SimWorker {
             case 0 -> new Verdict.Bury("malformed");
             case 1, 2 -> new Verdict.Extend(millis);
             case 3 -> sim.fails(25) ? Verdict.UNREADABLE : Verdict.GIVE_BACK;
-            case 4 -> new Verdict.Retry(OptionalLong.of(0), "");
+            case 4 -> sim.fails(50) ? new Verdict.Lost("") : new Verdict.Retry(OptionalLong.of(0), "");
             default -> new Verdict.Retry(millis, "timeout");
         };
     }

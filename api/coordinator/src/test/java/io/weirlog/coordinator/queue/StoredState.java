@@ -19,6 +19,10 @@ final class StoredState {
         final Map<TopicPartition, Cursor> cursors = new LinkedHashMap<>();
         final Map<Integer, Slot> slots = new TreeMap<>();
 
+        boolean hasControls() {
+            return meta.filter(QueueMeta::controls).isPresent();
+        }
+
         boolean isVoid(Slot slot) {
             var cursor = cursors.get(slot.span().partition());
             return meta.isEmpty()

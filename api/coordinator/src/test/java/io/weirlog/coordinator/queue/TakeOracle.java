@@ -120,9 +120,18 @@ final class TakeOracle {
                 if (waiter.repeats().isEmpty()) {
                     check(job.phase == Phase.READY && !job.dying, "Q1: %s is leased", job);
                     check(!model.isBlocked(job), "Q8: %s is leased before an earlier record of its key", job);
-                    check(wishes(take, job.partition.id), "%s is leased to %s", job, take);
+                    check(wishes(take, job), "%s is leased to %s", job, take);
                     check(++job.attempts <= model.settings.attemptsMax(), "Q6: %s is leased", job);
-                    lease(job, range, new Slot.Lease(take.request(), take.holder(), taken.leaseMillis(), false));
+                    lease(
+                            job,
+                            range,
+                            new Slot.Lease(
+                                    take.request(),
+                                    take.holder(),
+                                    taken.leaseMillis(),
+                                    false,
+                                    model.controls ? OptionalLong.of(model.wallMillis) : OptionalLong.empty()));
+                    checkSuspect(job, range, taken);
                     job.call = OptionalLong.of(take.call());
                 } else {
                     check(
@@ -146,8 +155,8 @@ final class TakeOracle {
                     take.wish().jobsMax());
             check(take.wish().wholeBatches() || count <= countMax, "%s exceeds %s", taken, take);
             int lowest = priority(taken.ranges().getLast().partition());
-            var passed = model.where(
-                    job -> model.isReady(job) && wishes(take, job.partition.id) && priority(job.partition.id) > lowest);
+            var passed =
+                    model.where(job -> model.isReady(job) && wishes(take, job) && priority(job.partition.id) > lowest);
             check(!isAtRest || passed.isEmpty(), "%s have a higher priority than %s", passed, taken);
         }
     }
@@ -168,8 +177,22 @@ final class TakeOracle {
         sim.history.leased(range.lease(), job.identity);
     }
 
+    private void checkSuspect(Job job, LeasedRange range, QueueReply.Taken taken) {
+        check(range.suspect() == (job.crashes > 0), "Q6: %s is delivered as %s", job, range);
+        if (range.suspect()) {
+            check(taken.ranges().size() == 1 && range.count() == 1, "Q6: a suspect has company: %s", taken);
+            sim.count("suspects leased");
+        }
+    }
+
+    private boolean wishes(QueueRequest.Take take, Job job) {
+        return wishes(take, job.partition.id)
+                && !(job.crashes > 0 && take.wish().withoutSuspects());
+    }
+
     private boolean wishes(QueueRequest.Take take, TopicPartition partition) {
         return take.wish().partitions().map(only -> only.contains(partition)).orElse(true)
+                && !model.settings.paused()
                 && model.pausedUntil.getOrDefault(partition, Long.MIN_VALUE) <= model.nowMillis;
     }
 
@@ -182,7 +205,10 @@ final class TakeOracle {
     private void checkWaiting(Waiter waiter) {
         check(waiter.deadlineMillis() > model.nowMillis, "Q11: a take waits beyond its time: %s", waiter);
         for (var job : model.jobs) {
-            check(!model.isReady(job) || mayWait(waiter, job.partition.id), "Q11: a take waits, and %s is ready", job);
+            check(
+                    !model.isReady(job) || !wishes(waiter.take(), job) || mayWait(waiter, job.partition.id),
+                    "Q11: a take waits, and %s is ready",
+                    job);
         }
         if (model.jobs.size() < model.settings.openMax() && !sim.isMemoryTight) {
             offeredEnds.forEach((partition, end) -> {
