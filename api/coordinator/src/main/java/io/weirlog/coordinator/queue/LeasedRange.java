@@ -36,7 +36,7 @@ public record LeasedRange(
     }
 
     public Receipt receipt(String queue, Offset offset) {
-        return new Receipt(queue, lease, partition, offset);
+        return new Receipt(queue, lease, partition, offset, suspect);
     }
 
     public Settlement settle(Verdict verdict) {

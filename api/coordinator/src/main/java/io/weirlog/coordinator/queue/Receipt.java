@@ -10,17 +10,30 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
-/// Names one delivery of one record. Clients see it as opaque bytes, all numbers big-endian:
+/// Names one delivery of one record. All numbers of its bytes are big-endian:
 ///
 /// ```
 /// version:1 | incarnation:8 | lease:8 | topic id:16 | partition:4 | offset:8 | queue:UTF-8 | CRC32C:4
 /// ```
 ///
-/// The checksum detects damage. A receipt is no secret, and grants no right.
-public record Receipt(String queue, Claim.Lease lease, TopicPartition partition, Offset offset) {
+/// The checksum detects damage. A receipt is no secret, and grants no right. `ReceiptRange` in `queue.proto` fixes the
+/// places of the offset and the checksum.
+///
+/// @param suspect is stored as version 2. It tells a stream that takes the job over to deliver nothing else.
+public record Receipt(String queue, Claim.Lease lease, TopicPartition partition, Offset offset, boolean suspect) {
     private static final byte VERSION = 1;
+    private static final byte SUSPECT_VERSION = 2;
     private static final int FIXED_BYTES = 49;
     private static final int BYTES_MAX = FIXED_BYTES + 3 * QueueLimits.NAME_CHARS_MAX;
+
+    public Receipt(String queue, Claim.Lease lease, TopicPartition partition, Offset offset) {
+        this(queue, lease, partition, offset, false);
+    }
+
+    /// Returns the receipt of a later record under the same lease.
+    public Receipt plus(int records) {
+        return new Receipt(queue, lease, partition, offset.plus(records), suspect);
+    }
 
     public Settlement settle(Verdict verdict) {
         return new Settlement(lease, partition, offset, 1, verdict);
@@ -31,7 +44,7 @@ public record Receipt(String queue, Claim.Lease lease, TopicPartition partition,
         var topic = partition.topicId().value();
         var bytes = new byte[FIXED_BYTES + name.length];
         ByteBuffer.wrap(bytes)
-                .put(VERSION)
+                .put(suspect ? SUSPECT_VERSION : VERSION)
                 .putLong(lease.incarnation())
                 .putLong(lease.number())
                 .putLong(topic.getMostSignificantBits())
@@ -50,7 +63,9 @@ public record Receipt(String queue, Claim.Lease lease, TopicPartition partition,
         }
         var bytes = encoded.toByteArray();
         var buffer = ByteBuffer.wrap(bytes);
-        if (buffer.get() != VERSION || buffer.getInt(bytes.length - Integer.BYTES) != checksum(bytes)) {
+        byte version = buffer.get();
+        if ((version != VERSION && version != SUSPECT_VERSION)
+                || buffer.getInt(bytes.length - Integer.BYTES) != checksum(bytes)) {
             return Optional.empty();
         }
         var lease = new Claim.Lease(buffer.getLong(), buffer.getLong());
@@ -61,7 +76,8 @@ public record Receipt(String queue, Claim.Lease lease, TopicPartition partition,
             return Optional.empty();
         }
         var queue = new String(bytes, buffer.position(), bytes.length - FIXED_BYTES, StandardCharsets.UTF_8);
-        return Optional.of(new Receipt(queue, lease, new TopicPartition(topic, partition), new Offset(offset)));
+        return Optional.of(new Receipt(
+                queue, lease, new TopicPartition(topic, partition), new Offset(offset), version == SUSPECT_VERSION));
     }
 
     private static int checksum(byte[] bytes) {

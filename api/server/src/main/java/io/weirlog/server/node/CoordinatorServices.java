@@ -44,7 +44,13 @@ final class CoordinatorServices implements BrokerPart {
         queues = broker.resources.opened(new QueueServices(
                 broker.config,
                 new QueueServices.Broker(
-                        topics, broker.partitions, metadata, broker.openings, broker.relay, broker.executor),
+                        topics,
+                        broker.partitions,
+                        metadata,
+                        broker.openings,
+                        broker.relay,
+                        broker.storage.devices().buffers(),
+                        broker.executor),
                 data.consumer,
                 groups.api(),
                 broker.streams,

@@ -1,14 +1,17 @@
 package io.weirlog.server.grpc.queue;
 
-import com.google.protobuf.ByteString;
+import io.weirlog.coordinator.queue.LeasedRange;
 import io.weirlog.coordinator.queue.QueueLimits;
+import io.weirlog.coordinator.queue.Receipt;
 import io.weirlog.coordinator.queue.Settlement;
 import io.weirlog.coordinator.queue.Verdict;
-import io.weirlog.v1.Job;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -17,26 +20,34 @@ import java.util.concurrent.TimeUnit;
 /// sequential executor.
 final class HeldJobs implements AutoCloseable {
     private static final long INTERVAL_MILLIS_MIN = 20;
-    /// The longest extension interval of a full stream. Only an extension detects jobs that were settled elsewhere,
-    /// such as by Write.
-    private static final long FULL_INTERVAL_MILLIS = 1_000;
+    /// The longest extension interval of a stream that takes no jobs until some are settled. Only an extension detects
+    /// jobs that were settled elsewhere, such as by Write.
+    private static final long BLOCKED_INTERVAL_MILLIS = 1_000;
 
     private final WorkerCalls shared;
     private final String queue;
     private final long leaseMillis;
-    private final long holdNanosMax;
+    private final long holdMillisMax;
     private final Executor stream;
-    private final Map<ByteString, Long> sinceNanos = new LinkedHashMap<>();
+    private final Map<Receipt, Hold> holds = new LinkedHashMap<>();
+    /// The suspects among the jobs that the worker has.
+    private final Set<Receipt> suspects = new HashSet<>();
+    /// A suspect whose lease is extended with the others, although the worker does not have it yet.
+    private Optional<Receipt> reserved = Optional.empty();
+
     private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(true);
     private long dueNanos;
     private boolean extending;
+    private boolean hasDelivered;
+
+    private record Hold(long sinceNanos, Verdict extension) {}
 
     /// @param stream runs a task unless the stream has ended
     HeldJobs(WorkerCalls shared, String queue, long leaseMillis, long holdMillisMax, Executor stream) {
         this.shared = shared;
         this.queue = queue;
         this.leaseMillis = leaseMillis;
-        this.holdNanosMax = TimeUnit.MILLISECONDS.toNanos(holdMillisMax);
+        this.holdMillisMax = holdMillisMax;
         this.stream = stream;
     }
 
@@ -44,37 +55,87 @@ final class HeldJobs implements AutoCloseable {
         return leaseMillis;
     }
 
+    /// Returns the limit for extensions by the worker. Those before the first delivery are takeovers, and reconnecting
+    /// must not keep a hung job leased. Later ones may come from a handler that asks for more time.
+    OptionalLong takeoverHoldMillisMax() {
+        return hasDelivered ? OptionalLong.empty() : OptionalLong.of(holdMillisMax);
+    }
+
+    /// Returns how many more jobs the worker may get.
     int room() {
-        return Math.max(0, QueueLimits.JOBS_MAX - sinceNanos.size());
+        return hasSuspect() ? 0 : Math.max(0, QueueLimits.JOBS_MAX - holds.size());
     }
 
+    boolean hasSuspect() {
+        return !suspects.isEmpty();
+    }
+
+    /// Whether the worker has no job.
     boolean isEmpty() {
-        return sinceNanos.isEmpty();
+        return holds.size() == (hasReserved() ? 1 : 0);
     }
 
-    void delivered(List<Job> jobs) {
-        Long now = System.nanoTime();
-        jobs.forEach(job -> sinceNanos.put(job.getReceipt(), now));
+    void reserve(LeasedRange suspect) {
+        reserved = Optional.of(suspect.receipt(queue, suspect.start()));
+        holds.put(reserved.get(), newHold(OptionalLong.empty()));
+        schedule(leaseMillis / 3);
+    }
+
+    /// Whether a suspect is reserved and its lease still counts.
+    boolean hasReserved() {
+        return reserved.filter(holds::containsKey).isPresent();
+    }
+
+    void endReservation() {
+        reserved.ifPresent(this::forget);
+        reserved = Optional.empty();
+    }
+
+    void delivered(List<Receipt> jobs) {
+        var hold = newHold(OptionalLong.empty());
+        jobs.forEach(job -> add(job, hold));
+        hasDelivered |= !jobs.isEmpty();
         schedule(leaseMillis / 3);
     }
 
     /// Forgets the settled jobs, and takes over those that the worker has extended.
     void settled(Receipts receipts, List<Settlement.Outcome> outcomes) {
         for (int i = 0; i < outcomes.size(); i++) {
+            var job = receipts.source(i);
             if (!(receipts.settlements().get(i).verdict() instanceof Verdict.Extend)) {
-                sinceNanos.remove(receipts.source(i));
-            } else if (outcomes.get(i) == Settlement.Outcome.SETTLED && room() > 0) {
-                sinceNanos.putIfAbsent(receipts.source(i), System.nanoTime());
+                forget(job);
+            } else if (outcomes.get(i) == Settlement.Outcome.SETTLED && holds.size() < QueueLimits.JOBS_MAX) {
+                // Only the coordinator knows when the job was delivered.
+                add(job, newHold(OptionalLong.of(holdMillisMax)));
                 // Its lease may be shorter than this stream's.
                 schedule(0);
             }
         }
     }
 
+    private Hold newHold(OptionalLong storedHoldMillisMax) {
+        return new Hold(System.nanoTime(), new Verdict.Extend(OptionalLong.of(leaseMillis), storedHoldMillisMax));
+    }
+
+    private void add(Receipt job, Hold hold) {
+        holds.putIfAbsent(job, hold);
+        if (job.suspect()) {
+            suspects.add(job);
+        }
+    }
+
+    private void forget(Receipt job) {
+        holds.remove(job);
+        if (job.suspect()) {
+            suspects.remove(job);
+        }
+    }
+
     private void schedule(long millis) {
-        long delay = Math.max(INTERVAL_MILLIS_MIN, room() == 0 ? Math.min(millis, FULL_INTERVAL_MILLIS) : millis);
+        var isBlocked = room() == 0 || reserved.isPresent();
+        long delay = Math.max(INTERVAL_MILLIS_MIN, isBlocked ? Math.min(millis, BLOCKED_INTERVAL_MILLIS) : millis);
         long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
-        if (!sinceNanos.isEmpty() && (timer.isDone() || due - dueNanos < 0)) {
+        if (!holds.isEmpty() && (timer.isDone() || due - dueNanos < 0)) {
             timer.cancel(false);
             dueNanos = due;
             // Unlike the node's timers, this one releases the stream as soon as it is cancelled.
@@ -85,15 +146,15 @@ final class HeldJobs implements AutoCloseable {
 
     private void extend() {
         long now = System.nanoTime();
-        sinceNanos.values().removeIf(since -> now - since >= holdNanosMax);
+        holds.values().removeIf(hold -> now - hold.sinceNanos() >= TimeUnit.MILLISECONDS.toNanos(holdMillisMax));
+        suspects.retainAll(holds.keySet());
         schedule(leaseMillis / 3);
-        if (extending || sinceNanos.isEmpty()) {
+        if (extending || holds.isEmpty()) {
             return;
         }
         extending = true;
         var receipts = new Receipts(queue);
-        var verdict = new Verdict.Extend(OptionalLong.of(leaseMillis));
-        sinceNanos.keySet().forEach(receipt -> receipts.add(receipt, verdict));
+        holds.forEach((job, hold) -> receipts.add(job, hold.extension()));
         var _ = shared.queues()
                 .settle(queue, receipts.settlements())
                 .exceptionally(_ -> List.of())
@@ -103,7 +164,7 @@ final class HeldJobs implements AutoCloseable {
                             for (int i = 0; i < outcomes.size(); i++) {
                                 if (outcomes.get(i) == Settlement.Outcome.STALE
                                         || outcomes.get(i) == Settlement.Outcome.ALREADY_SETTLED) {
-                                    sinceNanos.remove(receipts.source(i));
+                                    forget(receipts.source(i));
                                 }
                             }
                         },

@@ -5,6 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.LeasedRange;
 import io.weirlog.coordinator.queue.QueueLimits;
 import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.Receipt;
 import io.weirlog.coordinator.queue.Settlement;
 import io.weirlog.coordinator.queue.Verdict;
 import io.weirlog.metadata.image.TopicImage;
@@ -45,7 +46,7 @@ final class JobDelivery {
     }
 
     /// @param bytes the serialized size of the jobs
-    record Delivered(List<Job> jobs, long bytes) {}
+    record Delivered(List<Job> jobs, List<Receipt> receipts, long bytes) {}
 
     /// Returns the limit that a request's `max_bytes` stands for.
     int bytesMax(int requested) {
@@ -104,7 +105,7 @@ final class JobDelivery {
             reading.add(range, topic);
         }
         settle(queue, reading.returned);
-        return new Delivered(reading.jobs, reading.bytes);
+        return new Delivered(reading.jobs, reading.receipts, reading.bytes);
     }
 
     /// If this fails, the leases expire.
@@ -118,6 +119,7 @@ final class JobDelivery {
         private final String queue;
         private final long bytesMax;
         private final List<Job> jobs = new ArrayList<>();
+        private final List<Receipt> receipts = new ArrayList<>();
         private final List<Settlement> returned = new ArrayList<>();
         private final Set<TopicPartition> unreadable = new HashSet<>();
         private long bytes;
@@ -155,13 +157,14 @@ final class JobDelivery {
             long next = range.start().value();
             long end = read.nextOffset();
             for (var record : read.records()) {
+                var receipt = range.receipt(queue, new Offset(record.getOffset()));
                 var job = Job.newBuilder()
-                        .setReceipt(range.receipt(queue, new Offset(record.getOffset()))
-                                .toBytes())
+                        .setReceipt(receipt.toBytes())
                         .setTopic(topic)
                         .setPartition(range.partition().partition())
                         .setRecord(record)
                         .setAttempt(range.attempt())
+                        .setSuspect(range.suspect())
                         .build();
                 if (!jobs.isEmpty() && bytes + job.getSerializedSize() > bytesMax) {
                     full = true;
@@ -172,6 +175,7 @@ final class JobDelivery {
                 next = record.getOffset() + 1;
                 bytes += job.getSerializedSize();
                 jobs.add(job);
+                receipts.add(receipt);
             }
             giveUp(range, next, end, Verdict.GONE);
             giveUp(range, end, range.end().value(), Verdict.GIVE_BACK);

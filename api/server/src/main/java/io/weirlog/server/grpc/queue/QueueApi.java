@@ -33,6 +33,9 @@ import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.SettleRequest;
 import io.weirlog.v1.SettleResponse;
 import io.weirlog.v1.WorkResponse;
+import io.weirlog.wire.BufferSource;
+import io.weirlog.wire.DataPlane;
+import io.weirlog.wire.Framed;
 import java.util.Collection;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -69,9 +72,9 @@ public final class QueueApi {
                 .async(QueueServiceGrpc.getTakeMethod(), request -> new TakeCall(workers, request).start())
                 .async(QueueServiceGrpc.getSettleMethod(), this::settle)
                 .add(
-                        QueueServiceGrpc.getWorkMethod(),
+                        DataPlane.work(BufferSource.HEAP),
                         ServerCalls.asyncBidiStreamingCall(responses ->
-                                new WorkStream(workers, (ServerCallStreamObserver<WorkResponse>) responses)))
+                                new WorkStream(workers, (ServerCallStreamObserver<Framed<WorkResponse>>) responses)))
                 .async(QueueServiceGrpc.getCreateQueueMethod(), this::createQueue)
                 .async(QueueServiceGrpc.getAlterQueueMethod(), this::alterQueue)
                 .async(QueueServiceGrpc.getDescribeQueueMethod(), this::describeQueue)

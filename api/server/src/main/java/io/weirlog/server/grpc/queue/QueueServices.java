@@ -20,6 +20,7 @@ import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
 import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
 import io.weirlog.server.grpc.group.GroupsApi;
+import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.queue.LeaseMessages;
@@ -36,6 +37,7 @@ import io.weirlog.server.relay.RelayedRpc;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.wire.BufferSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -70,6 +72,7 @@ public final class QueueServices implements AutoCloseable {
             MetadataClient metadata,
             TopicOpenings openings,
             Relay relay,
+            BufferSource buffers,
             Executor executor) {}
 
     /// @param unread limits the memory of responses that clients have not read
@@ -113,7 +116,8 @@ public final class QueueServices implements AutoCloseable {
                 new ReplicaRecords(topics, partitions, consumer, relay, leaders), CACHE_BYTES, System::nanoTime);
         this.retention = new QueueRetention(topics, queues, partitions, timers);
         var delivery = new JobDelivery(topics, queues, records, config.limits().maxFetchBytes());
-        this.workers = new WorkerCalls(topics, queues, delivery, streams, unread, executor);
+        var storedRanges = new StoredRanges(topics, new PartitionReads(partitions), broker.buffers());
+        this.workers = new WorkerCalls(topics, queues, delivery, storedRanges, streams, unread, executor);
     }
 
     /// Sets the mover of dead letters, which itself needs these services.

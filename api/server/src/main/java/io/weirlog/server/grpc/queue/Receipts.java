@@ -11,6 +11,7 @@ import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.RefusedReceipt;
+import io.weirlog.v1.WorkUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -20,7 +21,7 @@ final class Receipts {
     private final String queue;
     private final List<Settlement> settlements = new ArrayList<>();
     /// One for each settlement.
-    private final List<ByteString> sources = new ArrayList<>();
+    private final List<Receipt> sources = new ArrayList<>();
     private final List<RefusedReceipt> invalid = new ArrayList<>();
 
     Receipts(String queue) {
@@ -32,24 +33,63 @@ final class Receipts {
     ///
     /// @throws ProblemException if an outcome or duration is invalid, or there are too many receipts
     void add(List<ByteString> done, List<io.weirlog.v1.Settlement> others) {
-        if (done.size() + others.size() > QueueLimits.JOBS_MAX) {
-            throw ProblemException.invalid("a request has at most " + QueueLimits.JOBS_MAX + " receipts");
-        }
-        done.forEach(receipt -> add(receipt, Verdict.DONE));
-        others.forEach(one -> add(one.getReceipt(), verdict(one)));
+        requireFew((long) done.size() + others.size());
+        add(done, others, OptionalLong.empty());
     }
 
-    void add(ByteString bytes, Verdict verdict) {
-        var receipt = Receipt.parse(bytes).filter(parsed -> parsed.queue().equals(queue));
-        if (receipt.isPresent()) {
-            settlements.add(receipt.get().settle(verdict));
-            sources.add(bytes);
+    /// Adds the settlements of an update that has passed [#count].
+    ///
+    /// @param holdMillisMax limits the extensions without a duration
+    void add(WorkUpdate update, OptionalLong holdMillisMax) {
+        update.getDoneRangesList().forEach(range -> add(range.getFirst(), range.getCount(), Verdict.DONE));
+        add(update.getDoneList(), update.getSettlementsList(), holdMillisMax);
+    }
+
+    private void add(List<ByteString> done, List<io.weirlog.v1.Settlement> others, OptionalLong holdMillisMax) {
+        done.forEach(receipt -> add(receipt, 1, Verdict.DONE));
+        others.forEach(one -> add(one.getReceipt(), 1, verdict(one, holdMillisMax)));
+    }
+
+    void add(Receipt receipt, Verdict verdict) {
+        settlements.add(receipt.settle(verdict));
+        sources.add(receipt);
+    }
+
+    private void add(ByteString bytes, int count, Verdict verdict) {
+        var first = Receipt.parse(bytes)
+                .filter(parsed ->
+                        parsed.queue().equals(queue) && parsed.offset().value() <= Long.MAX_VALUE - count);
+        if (first.isPresent()) {
+            for (int i = 0; i < count; i++) {
+                add(first.get().plus(i), verdict);
+            }
         } else {
             invalid.add(refusal(bytes, QueueProblems.invalidReceipt(queue)));
         }
     }
 
-    private static Verdict verdict(io.weirlog.v1.Settlement one) {
+    /// Returns the number of receipts in an update.
+    ///
+    /// @throws ProblemException if there are too many, or a range has none
+    static int count(WorkUpdate update) {
+        long count = (long) update.getDoneCount() + update.getSettlementsCount();
+        for (var range : update.getDoneRangesList()) {
+            if (range.getCount() < 1) {
+                throw ProblemException.invalid("the `count` of a range must be positive");
+            }
+            count += range.getCount();
+        }
+        requireFew(count);
+        return (int) count;
+    }
+
+    private static void requireFew(long receipts) {
+        if (receipts > QueueLimits.JOBS_MAX) {
+            throw ProblemException.invalid("a request has at most " + QueueLimits.JOBS_MAX + " receipts");
+        }
+    }
+
+    private static Verdict verdict(io.weirlog.v1.Settlement one, OptionalLong holdMillisMax) {
         var reason = cut(one.getReason(), QueueLimits.REASON_CHARS_MAX);
         return switch (one.getOutcome()) {
             case JOB_OUTCOME_DONE -> Verdict.DONE;
@@ -60,7 +100,9 @@ final class Receipts {
                         millis("duration", one.hasDuration(), one.getDuration(), 0, QueueLimits.RETRY_MILLIS_MAX),
                         reason);
             case JOB_OUTCOME_EXTEND ->
-                new Verdict.Extend(leaseMillis("duration", one.hasDuration(), one.getDuration()));
+                new Verdict.Extend(
+                        leaseMillis("duration", one.hasDuration(), one.getDuration()),
+                        one.hasDuration() ? OptionalLong.empty() : holdMillisMax);
             case JOB_OUTCOME_UNSPECIFIED, UNRECOGNIZED ->
                 throw ProblemException.invalid("a settlement needs an `outcome`");
         };
@@ -89,7 +131,7 @@ final class Receipts {
         return settlements;
     }
 
-    ByteString source(int index) {
+    Receipt source(int index) {
         return sources.get(index);
     }
 
@@ -102,9 +144,9 @@ final class Receipts {
             var isLost = outcome == Settlement.Outcome.ALREADY_SETTLED
                     && settlements.get(i).verdict() instanceof Verdict.Extend;
             if (isLost || outcome == Settlement.Outcome.STALE) {
-                refused.add(refusal(sources.get(i), QueueProblems.staleReceipt(queue)));
+                refused.add(refusal(sources.get(i).toBytes(), QueueProblems.staleReceipt(queue)));
             } else if (outcome == Settlement.Outcome.PENDING) {
-                refused.add(refusal(sources.get(i), QueueProblems.pendingReceipt(queue)));
+                refused.add(refusal(sources.get(i).toBytes(), QueueProblems.pendingReceipt(queue)));
             }
         }
         return refused;

@@ -1,56 +1,61 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.QueueLimits;
+import io.weirlog.coordinator.queue.LeasedRange;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.Settlement;
 import io.weirlog.coordinator.queue.Verdict;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.v1.WorkResponse;
-import io.weirlog.v1.WorkSettled;
 import io.weirlog.v1.WorkUpdate;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The settling and taking of an initialized Work stream. Runs on the stream's sequential executor.
 ///
-/// At most one take and one set of settlements are in flight; later updates gather meanwhile. If no take is in flight,
-/// the settlements travel with the next one. That take does not wait, because it would delay their confirmation.
+/// At most one take, one read and one separate round of settlements are in flight; later updates gather meanwhile. If
+/// no take is in flight, the settlements travel with the next one. That take does not wait, because it would delay
+/// their
+/// confirmation. [SuspectTurns] describes how a suspect gets the worker to itself.
 final class WorkSession implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkSession.class);
     private static final long WAIT_MILLIS = 30_000;
-    /// The stream stops reading updates once this many bytes are queued.
-    private static final int GATHERED_BYTES_MAX = 256 << 10;
-    private static final int UPDATE_BYTES = 64;
+    /// A take that passes over suspects ends soon, because the worker may have become idle.
+    private static final long OTHERS_WAIT_MILLIS = 250;
 
     private final WorkerCalls shared;
     private final WorkStream stream;
     private final String queue;
-    private final int bytesMax;
+    private final WorkReads reads;
     private final HeldJobs held;
-    private final Deque<WorkUpdate> gathered = new ArrayDeque<>();
-    private long gatheredBytes;
+    private final WorkUpdates updates;
+    private final SuspectTurns turns = new SuspectTurns();
     private long credit;
-    private boolean settling;
     private Queues.@Nullable Taking taking;
-    /// Completes when the leases of the last abandoned take are given back.
+    /// The result of the last take, until its read begins.
+    private List<LeasedRange> leased = List.of();
+
+    private @Nullable Reading reading;
+    /// Completes when all abandoned leases are given back.
     private CompletableFuture<Void> abandoned = CompletableFuture.completedFuture(null);
 
-    /// Updates that are settled together.
-    ///
-    /// @param lastId the id of the last update
-    private record Round(Receipts receipts, long lastId) {}
+    private record Reading(List<LeasedRange> ranges, CompletableFuture<WorkReads.Read> result) {
+        int jobs() {
+            return ranges.stream().mapToInt(LeasedRange::count).sum();
+        }
+    }
 
-    WorkSession(WorkerCalls shared, WorkStream stream, String queue, int bytesMax, HeldJobs held) {
+    WorkSession(WorkerCalls shared, WorkStream stream, String queue, WorkReads reads, HeldJobs held) {
         this.shared = shared;
         this.stream = stream;
         this.queue = queue;
-        this.bytesMax = bytesMax;
+        this.reads = reads;
         this.held = held;
+        this.updates = new WorkUpdates(shared.delivery(), stream, queue, held);
     }
 
     void update(WorkUpdate update) {
@@ -61,35 +66,43 @@ final class WorkSession implements AutoCloseable {
             cancelCredit();
         }
         credit = Math.min(Integer.MAX_VALUE, credit + update.getCredit());
-        if (update.getUpdateId() != 0 || receiptCount(update) > 0) {
-            gathered.add(update);
-            gatheredBytes += UPDATE_BYTES + update.getSerializedSize();
-        }
-    }
-
-    private static int receiptCount(WorkUpdate update) {
-        return update.getDoneCount() + update.getSettlementsCount();
+        updates.add(update);
     }
 
     void cancelCredit() {
         credit = 0;
-        abandonTake();
+        abandonAll();
     }
 
-    private void abandonTake() {
+    private void abandonAll() {
         if (taking != null) {
             // No other call has the take's id, so its leases can be given back even at a new coordinator.
             taking.endWait();
-            abandoned = taking.result().thenCompose(this::giveBack).handle((_, _) -> null);
+            abandon(taking.result().thenApply(QueueReply.Taken::ranges));
             taking = null;
-            stream.when(abandoned, _ -> {});
+        }
+        if (!leased.isEmpty()) {
+            abandon(CompletableFuture.completedFuture(removeLeased()));
+        }
+        if (reading != null) {
+            var _ = reading.result().thenAccept(read -> read.response().close());
+            abandon(CompletableFuture.completedFuture(reading.ranges()));
+            reading = null;
         }
     }
 
-    private CompletableFuture<List<Settlement.Outcome>> giveBack(QueueReply.Taken taken) {
-        return settle(taken.ranges().stream()
-                .map(range -> range.settle(Verdict.GIVE_BACK))
-                .toList());
+    private List<LeasedRange> removeLeased() {
+        var ranges = leased;
+        leased = List.of();
+        held.endReservation();
+        return ranges;
+    }
+
+    private void abandon(CompletableFuture<List<LeasedRange>> leases) {
+        var givenBack = leases.thenCompose(ranges -> settle(
+                ranges.stream().map(range -> range.settle(Verdict.GIVE_BACK)).toList()));
+        abandoned = CompletableFuture.allOf(abandoned, givenBack).handle((_, _) -> null);
+        stream.when(abandoned, _ -> {});
     }
 
     private CompletableFuture<List<Settlement.Outcome>> settle(List<Settlement> settlements) {
@@ -99,7 +112,7 @@ final class WorkSession implements AutoCloseable {
     }
 
     boolean hasRoom() {
-        return gatheredBytes < GATHERED_BYTES_MAX;
+        return updates.hasRoom();
     }
 
     boolean holdsJobs() {
@@ -108,85 +121,103 @@ final class WorkSession implements AutoCloseable {
 
     /// Whether nothing is in flight.
     boolean isIdle() {
-        return !settling && gathered.isEmpty() && taking == null && abandoned.isDone();
+        return updates.isIdle() && !isTaking() && reading == null;
+    }
+
+    private boolean isTaking() {
+        return taking != null || !leased.isEmpty() || !abandoned.isDone();
     }
 
     /// Starts the calls that are possible now.
     void advance() {
-        var round = settling || gathered.isEmpty() ? Optional.<Round>empty() : Optional.of(nextRound());
-        // Start no take during a settlement. It would keep all later settlements from sharing a call with a take.
-        var takes = taking == null
-                && abandoned.isDone()
-                && !settling
-                && credit > 0
-                && held.room() > 0
-                && stream.mayDeliver();
-        settling |= round.isPresent();
-        if (takes) {
-            take(round);
-        } else if (round.isPresent()) {
-            var settlements = round.get().receipts().settlements();
-            stream.when(settle(settlements), outcomes -> settled(round.get(), outcomes));
+        if (held.hasSuspect()) {
+            // The worker may have brought it from an earlier stream, after a take had begun.
+            abandonAll();
+        } else if (!leased.isEmpty() && reading == null) {
+            if (leased.getFirst().suspect()) {
+                advanceSuspect();
+            } else {
+                read();
+            }
+        }
+        long jobsMax = Math.min(credit, held.room()) - (reading == null ? 0 : reading.jobs());
+        if (jobsMax > 0 && mayTake()) {
+            take((int) jobsMax, updates.startRound());
+        } else if (!updates.isSettling()) {
+            updates.startRound()
+                    .ifPresent(round ->
+                            stream.when(settle(round.settlements()), outcomes -> updates.settled(round, outcomes)));
         }
     }
 
-    private Round nextRound() {
-        var receipts = new Receipts(queue);
-        long lastId;
-        int count = 0;
-        do {
-            var update = gathered.remove();
-            gatheredBytes -= UPDATE_BYTES + update.getSerializedSize();
-            count += receiptCount(update);
-            receipts.add(update.getDoneList(), update.getSettlementsList());
-            lastId = update.getUpdateId();
-        } while (!gathered.isEmpty() && count + receiptCount(gathered.element()) <= QueueLimits.JOBS_MAX);
-        shared.delivery().authorize(receipts, stream.rights());
-        return new Round(receipts, lastId);
+    /// During a settlement only a take with settlements of its own starts. A waiting one would keep all later
+    /// settlements from sharing a call with a take.
+    private boolean mayTake() {
+        return !isTaking()
+                && (!updates.isSettling() || updates.mayOverlap())
+                && (reading == null || reads.expectsWhole(reading.ranges()))
+                && stream.mayDeliver();
     }
 
-    private void take(Optional<Round> round) {
-        long bytes = Math.min(bytesMax, stream.bytesMax());
+    /// The extensions of [HeldJobs] wake the stream while the suspect waits.
+    private void advanceSuspect() {
+        if (held.hasReserved() && held.isEmpty() && updates.isIdle()) {
+            turns.drained(System.nanoTime(), credit > 1);
+            read();
+        } else if (turns.givesUp(System.nanoTime()) || !held.hasReserved()) {
+            abandonAll();
+        }
+    }
+
+    private void take(int jobsMax, Optional<WorkUpdates.Round> round) {
+        var othersFirst = turns.beginTake(System.nanoTime());
+        long othersWaitMillis = held.isEmpty() && reading == null ? 0 : OTHERS_WAIT_MILLIS;
+        long waitMillis = othersFirst ? othersWaitMillis : WAIT_MILLIS;
         var wish = JobDelivery.wish(
-                (int) Math.min(credit, held.room()),
-                bytes,
-                round.isPresent() ? 0 : WAIT_MILLIS,
-                OptionalLong.of(held.leaseMillis()));
-        var settlements = round.map(one -> one.receipts().settlements()).orElse(List.of());
-        var begun = shared.queues().take(queue, JobDelivery.newRequest(), stream.holder(), settlements, wish);
+                jobsMax, reads.bytesMax(), round.isPresent() ? 0 : waitMillis, OptionalLong.of(held.leaseMillis()));
+        var settlements = round.map(WorkUpdates.Round::settlements).orElse(List.of());
+        var begun = shared.queues()
+                .take(queue, JobDelivery.newRequest(), stream.holder(), settlements, wish.passingSuspects(othersFirst));
         taking = begun;
         stream.when(begun.result(), taken -> {
-            round.ifPresent(one -> settled(one, taken.outcomes()));
-            if (begun.equals(taking) && !stream.reserve(taken.ranges())) {
-                abandonTake();
-            } else if (begun.equals(taking)) {
-                // A read may take seconds, and the stream must extend its leases meanwhile.
-                stream.when(
-                        CompletableFuture.supplyAsync(
-                                () -> shared.delivery().deliver(queue, taken.ranges(), bytes, stream.rights()),
-                                shared.executor()),
-                        jobs -> deliver(begun, jobs));
+            round.ifPresent(one -> updates.settled(one, taken.outcomes()));
+            if (begun.equals(taking)) {
+                taken(taken.ranges());
             }
         });
     }
 
-    private void deliver(Queues.Taking from, JobDelivery.Delivered delivered) {
-        stream.releaseReserved();
-        if (from.equals(taking)) {
-            taking = null;
-            credit -= delivered.jobs().size();
-            held.delivered(delivered.jobs());
-            stream.deliver(delivered);
+    private void taken(List<LeasedRange> ranges) {
+        taking = null;
+        leased = ranges;
+        if (ranges.isEmpty()) {
+            stream.endTurn();
+            if (held.isEmpty() && reading == null) {
+                turns.idle();
+            }
+        } else if (ranges.getFirst().suspect()) {
+            turns.leased(System.nanoTime());
+            held.reserve(ranges.getFirst());
         }
     }
 
-    private void settled(Round round, List<Settlement.Outcome> outcomes) {
-        settling = false;
-        held.settled(round.receipts(), outcomes);
-        stream.send(WorkResponse.newBuilder()
-                .setSettled(WorkSettled.newBuilder()
-                        .setUpdateId(round.lastId())
-                        .addAllRefused(round.receipts().refused(outcomes))));
+    private void read() {
+        if (!stream.reserve(leased)) {
+            abandonAll();
+            return;
+        }
+        var ranges = removeLeased();
+        var begun = new Reading(ranges, reads.start(ranges));
+        reading = begun;
+        stream.when(begun.result(), read -> {
+            stream.releaseReserved();
+            if (begun.equals(reading)) {
+                reading = null;
+                credit -= read.jobs().size();
+                held.delivered(read.jobs());
+                stream.deliver(read);
+            }
+        });
     }
 
     /// Settles what the worker has sent before it went. The leases of its other jobs run out: it may still be working.
@@ -195,11 +226,11 @@ final class WorkSession implements AutoCloseable {
         cancelCredit();
         held.close();
         try {
-            while (!gathered.isEmpty()) {
-                var _ = settle(nextRound().receipts().settlements());
+            for (var round = updates.startRound(); round.isPresent(); round = updates.startRound()) {
+                var _ = settle(round.get().settlements());
             }
-        } catch (ProblemException invalid) {
-            gathered.clear();
+        } catch (ProblemException refused) {
+            LOG.debug("the last updates of a worker of queue {} were refused", queue, refused);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.Futures;
 import io.weirlog.coordinator.queue.LeasedRange;
+import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.OpenStreams;
@@ -19,10 +20,10 @@ import io.weirlog.v1.Problem;
 import io.weirlog.v1.Throttled;
 import io.weirlog.v1.WorkInitial;
 import io.weirlog.v1.WorkInitialized;
-import io.weirlog.v1.WorkJobs;
 import io.weirlog.v1.WorkRequest;
 import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkUpdate;
+import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     private static final long MEMORY_CHECK_MILLIS = 100;
 
     private final WorkerCalls shared;
-    private final ServerCallStreamObserver<WorkResponse> observer;
+    private final ServerCallStreamObserver<Framed<WorkResponse>> observer;
     private final RequestOrigin origin = RequestOrigin.current();
     private final CallRights rights = CallRights.current();
     private final Executor sequential;
@@ -71,7 +72,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     private boolean draining;
     private boolean ended;
 
-    WorkStream(WorkerCalls shared, ServerCallStreamObserver<WorkResponse> observer) {
+    WorkStream(WorkerCalls shared, ServerCallStreamObserver<Framed<WorkResponse>> observer) {
         this.shared = shared;
         this.observer = observer;
         this.sequential = MoreExecutors.newSequentialExecutor(shared.executor());
@@ -109,7 +110,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
 
     private void open(WorkInitial initial) {
         var queue = initial.getQueue();
-        int bytesMax = shared.delivery().bytesMax(initial.getMaxBytes());
+        var reads = new WorkReads(shared, this, initial);
         var lease = Receipts.leaseMillis("lease", initial.hasLease(), initial.getLease());
         long holdMillis = Receipts.leaseMillis("max_hold", initial.hasMaxHold(), initial.getMaxHold())
                 .orElse(HOLD_MILLIS_DEFAULT);
@@ -122,7 +123,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
             long leaseMillis =
                     lease.orElse(ProtoTimes.millis(found.getSettings().getLease()));
             session = new WorkSession(
-                    shared, this, queue, bytesMax, new HeldJobs(shared, queue, leaseMillis, holdMillis, this::execute));
+                    shared, this, queue, reads, new HeldJobs(shared, queue, leaseMillis, holdMillis, this::execute));
             session.update(
                     WorkUpdate.newBuilder().setCredit(initial.getCredit()).build());
             send(WorkResponse.newBuilder()
@@ -202,7 +203,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     /// Reserves memory to read the ranges, or returns false. All waiting streams may receive leases at the same time.
     boolean reserve(List<LeasedRange> ranges) {
         var hasRoom = reserved.haveRoom();
-        if (hasRoom && !ranges.isEmpty()) {
+        if (hasRoom) {
             reserved.add(ranges.stream().mapToLong(LeasedRange::bytes).sum());
         }
         return hasRoom;
@@ -224,23 +225,41 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         return JobDelivery.holder(origin);
     }
 
-    void deliver(JobDelivery.Delivered delivered) {
-        if (delivered.jobs().isEmpty()) {
-            quota.endTurn();
+    boolean hasQuota() {
+        return origin.isLimited(QuotaKey.BYTES_READ_PER_SECOND);
+    }
+
+    void endTurn() {
+        quota.endTurn();
+    }
+
+    void deliver(WorkReads.Read read) {
+        if (read.jobs().isEmpty()) {
+            endTurn();
         } else {
-            send(WorkResponse.newBuilder().setJobs(WorkJobs.newBuilder().addAllJobs(delivered.jobs())));
-            quota.sent(delivered.bytes());
+            quota.sent(send(read.response()));
         }
     }
 
     void send(WorkResponse.Builder response) {
-        var message = response.build();
-        sentSinceHeartbeat = true;
-        observer.onNext(message);
-        if (!observer.isReady()) {
-            unread.add(message.getSerializedSize());
-            unreadAnswerBytes += message.hasJobs() ? 0 : MESSAGE_BYTES + message.getSerializedSize();
+        long bytes = send(Framed.of(response.build()));
+        unreadAnswerBytes += observer.isReady() ? 0 : MESSAGE_BYTES + bytes;
+    }
+
+    /// Closes the response, and returns its size.
+    private long send(Framed<WorkResponse> response) {
+        long bytes = response.message().getSerializedSize();
+        for (var payload : response.payloads()) {
+            bytes += payload.length();
         }
+        sentSinceHeartbeat = true;
+        try (response) {
+            observer.onNext(response);
+        }
+        if (!observer.isReady()) {
+            unread.add(bytes);
+        }
+        return bytes;
     }
 
     private void fail(Problem problem) {

@@ -19,6 +19,7 @@ record WorkerCalls(
         TopicLookup topics,
         Queues queues,
         JobDelivery delivery,
+        StoredRanges stored,
         OpenStreams streams,
         RequestMemory unread,
         Executor executor) {
