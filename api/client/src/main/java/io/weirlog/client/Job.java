@@ -5,15 +5,26 @@ import com.google.protobuf.ByteString;
 /// A record that a queue has leased to this program.
 public final class Job {
     private final String queue;
-    private final ByteString receipt;
+    private final JobReceipt receipt;
     private final int attempt;
     private final ConsumerRecord record;
+    private final int sizeBytes;
 
     Job(String queue, io.weirlog.v1.Job job) {
+        this(
+                queue,
+                new JobReceipt(job.getReceipt(), 0),
+                job.getAttempt(),
+                QueueProtos.record(job),
+                job.getSerializedSize());
+    }
+
+    Job(String queue, JobReceipt receipt, int attempt, ConsumerRecord record, int sizeBytes) {
         this.queue = queue;
-        this.receipt = job.getReceipt();
-        this.attempt = job.getAttempt();
-        this.record = QueueProtos.record(job);
+        this.receipt = receipt;
+        this.attempt = attempt;
+        this.record = record;
+        this.sizeBytes = sizeBytes;
     }
 
     public String queue() {
@@ -36,7 +47,15 @@ public final class Job {
     }
 
     ByteString receipt() {
+        return receipt.bytes();
+    }
+
+    JobReceipt sharedReceipt() {
         return receipt;
+    }
+
+    int sizeBytes() {
+        return sizeBytes;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.weirlog.client;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.v1.Job;
 import io.weirlog.v1.WorkSettled;
 import io.weirlog.v1.WorkUpdate;
 import java.util.ArrayDeque;
@@ -23,6 +22,9 @@ import java.util.Set;
 /// | unconfirmed | forgotten | the next stream sends its result again |
 final class WorkLedger {
     private static final int UPDATE_RECEIPTS_MAX = 2_000;
+    private static final long LINGER_NANOS_MIN = 1_000_000;
+    private static final long LINGER_NANOS_MAX = 10_000_000;
+    private static final long LINGER_NANOS_PER_JOB = 20_000;
 
     private enum Kind {
         /// A handler's result. A refusal means that the lease was lost.
@@ -33,14 +35,14 @@ final class WorkLedger {
         TAKEOVER
     }
 
-    private record Entry(ByteString receipt, JobResult result, Kind kind) {}
+    private record Entry(JobReceipt receipt, JobResult result, Kind kind) {}
 
     private record Sent(long id, List<Entry> entries) {}
 
     private final int window;
     private final long prefetchedBytesMax;
     private final Deque<Job> prefetched = new ArrayDeque<>();
-    private final Set<ByteString> running = new LinkedHashSet<>();
+    private final Set<JobReceipt> running = new LinkedHashSet<>();
     private final Deque<Entry> unsent = new ArrayDeque<>();
     private final Deque<Sent> unconfirmed = new ArrayDeque<>();
 
@@ -52,6 +54,7 @@ final class WorkLedger {
     private long lastCancelId;
     private long settled;
     private boolean stopping;
+    private boolean streamHasRanges;
 
     /// @param window the most jobs that are prefetched or running
     /// @param prefetchedBytesMax cancels the credit when it is reached; jobs in flight still arrive
@@ -63,10 +66,15 @@ final class WorkLedger {
     void arrived(List<Job> jobs) {
         credit = Math.max(0, credit - jobs.size());
         prefetched.addAll(jobs);
-        jobs.forEach(job -> prefetchedBytes += job.getSerializedSize());
+        jobs.forEach(job -> prefetchedBytes += job.sizeBytes());
         if (stopping) {
             releasePrefetched();
         }
+    }
+
+    /// Notes that the current stream has brought ranges, so that its broker accepts them in updates too.
+    void rangesArrived() {
+        streamHasRanges = true;
     }
 
     Optional<Job> begin() {
@@ -74,13 +82,13 @@ final class WorkLedger {
         if (job == null) {
             return Optional.empty();
         }
-        prefetchedBytes -= job.getSerializedSize();
-        running.add(job.getReceipt());
+        prefetchedBytes -= job.sizeBytes();
+        running.add(job.sharedReceipt());
         return Optional.of(job);
     }
 
     /// A result with records was settled by their transaction. The stream gets it too, and stops extending the lease.
-    void finished(ByteString receipt, JobResult result) {
+    void finished(JobReceipt receipt, JobResult result) {
         running.remove(receipt);
         unsent.add(new Entry(receipt, result, result.records().isEmpty() ? Kind.RESULT : Kind.REPEATED));
     }
@@ -88,6 +96,11 @@ final class WorkLedger {
     /// Returns whether waiting for more results would leave handlers idle, or gain nothing.
     boolean isUpdateDue() {
         return prefetched.isEmpty() && (unsent.size() * 2 >= window || running.isEmpty());
+    }
+
+    /// Returns how long a result waits for others. Each update costs a commit, so a window of fast jobs shares one.
+    long lingerNanos() {
+        return Math.max(LINGER_NANOS_MIN, Math.min(LINGER_NANOS_MAX, prefetched.size() * LINGER_NANOS_PER_JOB));
     }
 
     int unsent() {
@@ -117,18 +130,38 @@ final class WorkLedger {
         var entries = new ArrayList<Entry>();
         while (!unsent.isEmpty() && entries.size() < UPDATE_RECEIPTS_MAX) {
             var entry = unsent.remove();
-            if (entry.kind == Kind.TAKEOVER && !running.contains(entry.receipt)) {
-                continue;
-            }
-            entries.add(entry);
-            if (entry.result.isDone()) {
-                update.addDone(entry.receipt);
-            } else {
-                update.addSettlements(entry.result.settlement(entry.receipt));
+            if (entry.kind != Kind.TAKEOVER || running.contains(entry.receipt)) {
+                entries.add(entry);
             }
         }
+        addResults(entries, update);
         unconfirmed.add(new Sent(lastUpdateId, entries));
         return Optional.of(update.build());
+    }
+
+    private void addResults(List<Entry> entries, WorkUpdate.Builder update) {
+        var next = 0;
+        while (next < entries.size()) {
+            var first = entries.get(next++);
+            var count = 1;
+            while (streamHasRanges
+                    && next < entries.size()
+                    && areDoneInSequence(entries.get(next - 1), entries.get(next))) {
+                next++;
+                count++;
+            }
+            if (count > 1) {
+                update.addDoneRangesBuilder().setFirst(first.receipt.bytes()).setCount(count);
+            } else if (first.result.isDone()) {
+                update.addDone(first.receipt.bytes());
+            } else {
+                update.addSettlements(first.result.settlement(first.receipt.bytes()));
+            }
+        }
+    }
+
+    private static boolean areDoneInSequence(Entry one, Entry next) {
+        return one.result.isDone() && next.result.isDone() && next.receipt.follows(one.receipt);
     }
 
     /// Returns how many results came too late: their jobs were no longer leased to this worker.
@@ -138,7 +171,7 @@ final class WorkLedger {
         var late = 0;
         while (!unconfirmed.isEmpty() && unconfirmed.getFirst().id <= answer.getUpdateId()) {
             for (var entry : unconfirmed.remove().entries) {
-                if (entry.kind == Kind.RESULT && refused.contains(entry.receipt)) {
+                if (entry.kind == Kind.RESULT && !refused.isEmpty() && refused.contains(entry.receipt.bytes())) {
                     late++;
                 } else if (entry.kind == Kind.RESULT || entry.kind == Kind.REPEATED) {
                     settled++;
@@ -150,6 +183,7 @@ final class WorkLedger {
 
     void streamEnded() {
         credit = 0;
+        streamHasRanges = false;
         for (var sent : unconfirmed) {
             for (var entry : sent.entries) {
                 unsent.add(entry.kind == Kind.RESULT ? new Entry(entry.receipt, entry.result, Kind.REPEATED) : entry);
@@ -168,7 +202,7 @@ final class WorkLedger {
     }
 
     private void releasePrefetched() {
-        prefetched.forEach(job -> unsent.add(new Entry(job.getReceipt(), JobResult.release(), Kind.RELEASE)));
+        prefetched.forEach(job -> unsent.add(new Entry(job.sharedReceipt(), JobResult.release(), Kind.RELEASE)));
         prefetched.clear();
         prefetchedBytes = 0;
     }

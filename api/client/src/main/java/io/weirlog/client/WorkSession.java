@@ -1,17 +1,20 @@
 package io.weirlog.client;
 
-import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.weirlog.record.MalformedBatchException;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.Job;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.WorkInitial;
 import io.weirlog.v1.WorkInitialized;
 import io.weirlog.v1.WorkRequest;
 import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkSettled;
+import io.weirlog.wire.DataPlane;
+import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +33,8 @@ import org.slf4j.LoggerFactory;
 final class WorkSession {
     private static final Logger LOG = LoggerFactory.getLogger(WorkSession.class);
 
-    /// How long a result waits for others to share its message.
-    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
+    private static final MethodDescriptor<WorkRequest, Framed<WorkResponse>> WORK =
+            DataPlane.work(new ReceiveBuffers());
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long SILENCE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
     private static final int SILENT_HEARTBEATS_MAX = 3;
@@ -73,7 +75,7 @@ final class WorkSession {
         }
     }
 
-    void finished(ByteString receipt, JobResult result) {
+    void finished(JobReceipt receipt, JobResult result) {
         locked(() -> {
             ledger.finished(receipt, result);
             if (ledger.isUpdateDue()) {
@@ -165,7 +167,7 @@ final class WorkSession {
         try {
             while (!call.over && !isOver()) {
                 var lingers = active != null && ledger.unsent() > 0;
-                if (changed.awaitNanos(lingers ? LINGER_NANOS : CHECK_NANOS) <= 0) {
+                if (changed.awaitNanos(lingers ? ledger.lingerNanos() : CHECK_NANOS) <= 0) {
                     flush();
                 }
                 if (System.nanoTime() - call.heardNanos > call.silenceNanosMax) {
@@ -202,7 +204,7 @@ final class WorkSession {
     }
 
     /// One stream. It opens without credit, so that moving on to the coordinator leaves no job behind.
-    private final class Call extends CallObserver<WorkRequest, WorkResponse> {
+    private final class Call extends CallObserver<WorkRequest, Framed<WorkResponse>> {
         private final Address address;
         private final ManagedChannel channel;
         private final boolean mayRedirect;
@@ -222,26 +224,35 @@ final class WorkSession {
             var initial = WorkInitial.newBuilder()
                     .setQueue(options.queue())
                     .setClientId(connections.config().clientId())
+                    .setMaxRangeBytes(connections.config().maxMessageBytes())
                     .setMaxHold(ToProto.duration(options.maxHold()));
-            QueueServiceGrpc.newStub(channel)
-                    .work(this)
+            ClientCalls.asyncBidiStreamingCall(channel.newCall(WORK, CallOptions.DEFAULT), this)
                     .onNext(WorkRequest.newBuilder().setInitial(initial).build());
         }
 
         @Override
-        public void onNext(WorkResponse response) {
-            locked(() -> {
-                if (!over) {
-                    heardNanos = System.nanoTime();
-                    receive(response);
-                }
-            });
+        public void onNext(Framed<WorkResponse> response) {
+            try (response) {
+                var jobs = JobMessages.jobs(options.queue(), response);
+                locked(() -> {
+                    if (!over) {
+                        heardNanos = System.nanoTime();
+                        receive(response.message(), jobs);
+                    }
+                });
+            } catch (MalformedBatchException e) {
+                lose("sent damaged jobs: " + e.getMessage());
+            }
         }
 
-        private void receive(WorkResponse response) {
+        private void receive(WorkResponse response, List<Job> jobs) {
+            if (response.getRangesCount() > 0) {
+                ledger.rangesArrived();
+                arrived(jobs);
+            }
             switch (response.getResponseCase()) {
                 case INITIAL -> initialized(response.getInitial());
-                case JOBS -> arrived(response.getJobs().getJobsList());
+                case JOBS -> arrived(jobs);
                 case SETTLED -> confirmed(response.getSettled());
                 case DRAINING -> lose("is shutting down");
                 case HEARTBEAT -> connections.reached(address);

@@ -80,15 +80,14 @@ public final class Worker implements AutoCloseable {
 
     private void handleJobs() {
         for (var job = session.next(); job.isPresent(); job = session.next()) {
-            session.finished(job.get().getReceipt(), handle(job.get()));
+            session.finished(job.get().sharedReceipt(), handle(job.get()));
             // An interrupt that one job has left behind must not fail the next.
             Thread.interrupted();
         }
     }
 
-    private JobResult handle(io.weirlog.v1.Job leased) {
+    private JobResult handle(Job job) {
         try {
-            var job = new Job(queue, leased);
             var result = Objects.requireNonNull(handler.handle(job), "the handler returned null");
             if (!result.records().isEmpty()) {
                 queues.settle(job, result);
@@ -97,10 +96,10 @@ public final class Worker implements AutoCloseable {
         } catch (Exception e) {
             LOG.warn(
                     "attempt {} of job {}-{}@{} failed",
-                    leased.getAttempt(),
-                    leased.getTopic(),
-                    leased.getPartition(),
-                    leased.getRecord().getOffset(),
+                    job.attempt(),
+                    job.record().topic(),
+                    job.record().partition(),
+                    job.record().offset(),
                     e);
             return JobResult.retry(e.toString());
         } catch (Error e) {

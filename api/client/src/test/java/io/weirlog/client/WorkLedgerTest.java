@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.RefusedReceipt;
 import io.weirlog.v1.WorkJobs;
@@ -41,7 +40,7 @@ class WorkLedgerTest {
         for (var breaks : List.of(false, true)) {
             var ledger = new WorkLedger(1, Long.MAX_VALUE);
             ledger.arrived(List.of(job(ByteString.copyFromUtf8("a"))));
-            var receipt = ledger.begin().orElseThrow().getReceipt();
+            var receipt = ledger.begin().orElseThrow().sharedReceipt();
             ledger.finished(receipt, JobResult.done());
             var update = ledger.nextUpdate().orElseThrow();
             if (breaks) {
@@ -50,7 +49,7 @@ class WorkLedgerTest {
             }
             var answer = WorkSettled.newBuilder()
                     .setUpdateId(update.getUpdateId())
-                    .addRefused(RefusedReceipt.newBuilder().setReceipt(receipt));
+                    .addRefused(RefusedReceipt.newBuilder().setReceipt(receipt.bytes()));
             assertEquals(breaks ? 0 : 1, ledger.confirmed(answer.build()));
         }
     }
@@ -77,15 +76,44 @@ class WorkLedgerTest {
                 .mapToObj(number -> job(ByteString.copyFromUtf8("lease " + number)))
                 .toList());
         for (int credit : List.of(0, 0, 3)) {
-            ledger.finished(ledger.begin().orElseThrow().getReceipt(), JobResult.done());
+            ledger.finished(ledger.begin().orElseThrow().sharedReceipt(), JobResult.done());
             var update = ledger.nextUpdate().orElseThrow();
             assertEquals(1, update.getDoneCount());
             assertEquals(credit, update.getCredit());
         }
     }
 
+    @Test
+    void resultsAreJoinedOnlyOnAStreamThatBroughtRanges() {
+        var ledger = new WorkLedger(5, Long.MAX_VALUE);
+        var first = ByteString.copyFrom(new byte[50]);
+        var receipts = IntStream.range(0, 5)
+                .mapToObj(index -> new JobReceipt(first, index))
+                .toList();
+        ledger.rangesArrived();
+        receipts.forEach(one -> ledger.finished(one, one.index() == 1 ? JobResult.release() : JobResult.done()));
+        var joined = ledger.nextUpdate().orElseThrow();
+        assertEquals(List.of(first), joined.getDoneList());
+        assertEquals(receipts.get(1).bytes(), joined.getSettlements(0).getReceipt());
+        assertEquals(receipts.get(2).bytes(), joined.getDoneRanges(0).getFirst());
+        assertEquals(3, joined.getDoneRanges(0).getCount());
+
+        ledger.streamEnded();
+        var repeated = ledger.nextUpdate().orElseThrow();
+        assertEquals(0, repeated.getDoneRangesCount());
+        assertEquals(
+                IntStream.of(0, 2, 3, 4)
+                        .mapToObj(index -> receipts.get(index).bytes())
+                        .toList(),
+                repeated.getDoneList());
+    }
+
     private static Job job(ByteString receipt) {
-        return Job.newBuilder().setReceipt(receipt).build();
+        return new Job("queue", message(receipt));
+    }
+
+    private static io.weirlog.v1.Job message(ByteString receipt) {
+        return io.weirlog.v1.Job.newBuilder().setTopic("t").setReceipt(receipt).build();
     }
 
     private static final class History {
@@ -136,12 +164,13 @@ class WorkLedgerTest {
                 case 3 -> Optional.ofNullable(responses.poll()).ifPresent(this::receive);
                 case 4 ->
                     ledger.begin().ifPresent(job -> {
-                        assertTrue(begun.add(Objects.requireNonNull(leases.get(job.getReceipt()), seed)), seed);
-                        running.add(job.getReceipt());
+                        assertTrue(begun.add(Objects.requireNonNull(leases.get(job.receipt()), seed)), seed);
+                        running.add(job.receipt());
                     });
                 case 5 -> {
                     if (!running.isEmpty()) {
-                        ledger.finished(running.remove(random.nextInt(running.size())), JobResult.done());
+                        ledger.finished(
+                                new JobReceipt(running.remove(random.nextInt(running.size())), 0), JobResult.done());
                     }
                 }
                 default -> breakStream();
@@ -175,14 +204,16 @@ class WorkLedgerTest {
                 leases.put(receipt, ready.remove());
                 extended.add(receipt);
                 responses.add(WorkResponse.newBuilder()
-                        .setJobs(WorkJobs.newBuilder().addJobs(job(receipt)))
+                        .setJobs(WorkJobs.newBuilder().addJobs(message(receipt)))
                         .build());
             }
         }
 
         private void receive(WorkResponse response) {
             if (response.hasJobs()) {
-                ledger.arrived(response.getJobs().getJobsList());
+                ledger.arrived(response.getJobs().getJobsList().stream()
+                        .map(job -> new Job("queue", job))
+                        .toList());
             } else {
                 assertEquals(0, ledger.confirmed(response.getSettled()), seed);
             }
