@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.Offset;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.group.Topics;
 import java.util.ArrayList;
@@ -142,6 +143,13 @@ final class Administration {
                         queue.nextSerial(),
                         Subscriptions.absolute(start.get(), changes),
                         source.cursor().totals());
+                if (seek.restores() && queue.hasControls()) {
+                    moved = Beginnings.at(
+                            moved,
+                            seek.beginnings()
+                                    .getOrDefault(source.partition(), Offset.ZERO)
+                                    .value());
+                }
                 source.store(source.books().sought(moved, seek.restores()), changes);
                 queue.feed().restart(source, changes);
                 voided.addAll(source.slots());

@@ -71,7 +71,8 @@ final class Books {
         var marks = source.cursor().marks();
         return new Cursor.Marks(
                 Math.min(marks.repeatsBefore(), end),
-                marks.dropped().stream().filter(offset -> offset < end).toList());
+                marks.dropped().stream().filter(offset -> offset < end).toList(),
+                marks.began());
     }
 
     /// Returns the totals with the unread jobs in their intake.
@@ -139,6 +140,20 @@ final class Books {
     Totals closed(boolean topicDeleted) {
         long lost = topicDeleted || queue.hasControls() ? source.backlog().lag() : 0;
         return withUnread().plus(stored(topicDeleted ? Kind.GONE_BY_DELETION : Kind.GONE_BY_OPERATOR), lost);
+    }
+
+    /// Counts the offsets from the cursor up to `end`, which are in no offered run. The lookahead must have passed
+    /// them.
+    void skip(long end, Changes changes) {
+        long gap = end - source.offset();
+        long compacted = Math.min(gap, source.lookahead().takeCompacted(end));
+        long gone = queue.hasControls() && !source.ofDeadTopic() ? compacted : 0;
+        source.count(Kind.GONE_BY_COMPACTION, gone, changes);
+        source.count(Kind.SKIPPED, gap - gone, changes);
+    }
+
+    Cursor withBeginning(Cursor next) {
+        return queue.hasControls() ? Beginnings.carry(source, next) : next;
     }
 
     /// Counts jobs that a truncation removed before the cursor came to them.

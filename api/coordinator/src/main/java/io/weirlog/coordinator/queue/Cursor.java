@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// A queue's stored position in one partition. Each record before it is in a [Slot] or finished.
 ///
@@ -22,11 +23,16 @@ public record Cursor(
         KickRange kick) {
     /// @param repeatsBefore the offset from which a seek has moved the cursor back; otherwise 0
     /// @param dropped the ascending offsets of jobs that an operator dropped while they had no slot
-    public record Marks(long repeatsBefore, List<Long> dropped) {
+    /// @param began see [Beginnings]
+    public record Marks(long repeatsBefore, List<Long> dropped, OptionalLong began) {
         public static final Marks NONE = new Marks(0, List.of());
 
         public Marks {
             dropped = List.copyOf(dropped);
+        }
+
+        public Marks(long repeatsBefore, List<Long> dropped) {
+            this(repeatsBefore, dropped, OptionalLong.empty());
         }
     }
 

@@ -45,7 +45,7 @@ final class Descriptions {
             Optional<QueueDescription.HotKey> hotKey) {
         var meta = queue.meta();
         var partitions = queue.sources().stream()
-                .map(source -> partition(source, topics))
+                .map(source -> partition(queue, source, topics))
                 .sorted(Comparator.comparing(QueueDescription.Partition::topic))
                 .toList();
         var backlog = new QueueDescription.Backlog(meta.kicks(), 0, 0, 0, 0, 0, 0);
@@ -77,7 +77,7 @@ final class Descriptions {
                 queue.obstacles().present());
     }
 
-    private static QueueDescription.Partition partition(Source source, Topics topics) {
+    private static QueueDescription.Partition partition(WorkQueue queue, Source source, Topics topics) {
         var ahead = source.lookahead();
         var from = source.cursor().unresolved().orElse(new Start.At(new Offset(source.offset())));
         var cursor = from instanceof Start.At(var offset) ? Optional.of(offset) : Optional.<Offset>empty();
@@ -96,6 +96,8 @@ final class Descriptions {
                 source.books().withUnread(),
                 oldest.stream().mapToLong(Slot.Span::timestampMillis).findFirst(),
                 source.trouble(),
+                source.cursor().marks().began().orElse(0),
+                queue.takes().admission().isForbidden(source),
                 source.suspectRecords());
     }
 

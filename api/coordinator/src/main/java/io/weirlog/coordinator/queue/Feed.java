@@ -119,7 +119,7 @@ final class Feed {
     /// Moves the cursor past offered records, which the caller opens in the same part.
     void pass(Source source, Slot.Span span, Changes changes) {
         source.lookahead().dropBefore(span.end());
-        source.count(Totals.Kind.SKIPPED, span.start() - source.offset(), changes);
+        source.books().skip(span.start(), changes);
         source.advance(span.end(), Optional.of(span.epoch()), changes);
         if (source.ofDeadTopic()) {
             queue.letters().passed(source, span.count(), changes);
@@ -134,7 +134,7 @@ final class Feed {
                 && ahead.lastEpoch().isPresent()
                 && source.cursor().position().lastEpoch().isEmpty();
         if (ahead.isEmpty() && (gap > 0 || learnsEpoch)) {
-            source.count(Totals.Kind.SKIPPED, gap, changes);
+            source.books().skip(ahead.next(), changes);
             source.advance(ahead.next(), ahead.lastEpoch(), changes);
         }
         if (ahead.inFlight().isEmpty() && ahead.trouble().isEmpty() && wantsRecords(source)) {
@@ -171,6 +171,7 @@ final class Feed {
             source.store(source.cursor().at(Position.at(offer.from().value())), changes);
         }
         dropBefore(source, offer.logStart().value(), changes);
+        Beginnings.follow(source, offer.logStart().value(), changes);
         source.lookahead().accept(demand, offer, recordsTarget());
         queue.candidates().add(source);
         boolean isIdle = source.ofDeadTopic()

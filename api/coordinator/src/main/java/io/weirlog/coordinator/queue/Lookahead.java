@@ -23,6 +23,11 @@ final class Lookahead {
     /// Limits the demands after an offer that did not fit, so that the leader does not scan records in vain.
     private long fittingRecords = Integer.MAX_VALUE;
 
+    /// The compacted offsets before the used runs that are not counted yet, and those after the last run.
+    private long compactedPassed;
+
+    private long compactedAfter;
+
     private long next;
     private Optional<LeaderEpoch> lastEpoch = Optional.empty();
     private Optional<Offset> end = Optional.empty();
@@ -91,7 +96,18 @@ final class Lookahead {
     long dropDeleted(long cursor, long logStart) {
         long before = records;
         dropBefore(logStart);
-        return Math.clamp(next, cursor, logStart) - cursor - (before - records);
+        return Math.max(0, Math.clamp(next, cursor, logStart) - cursor - (before - records) - takeCompacted(logStart));
+    }
+
+    /// Returns the compacted offsets before `end` that were not returned before. The runs before `end` must be dropped.
+    long takeCompacted(long end) {
+        long compacted = compactedPassed;
+        compactedPassed = 0;
+        if (end >= next) {
+            compacted += compactedAfter;
+            compactedAfter = 0;
+        }
+        return compacted;
     }
 
     /// Whether all records up to the high watermark of the latest offer are used up.
@@ -132,6 +148,8 @@ final class Lookahead {
     /// Forgets all offers and the demand in flight.
     void reset() {
         dropBefore(Long.MAX_VALUE);
+        compactedPassed = 0;
+        compactedAfter = 0;
         next = 0;
         lastEpoch = Optional.empty();
         end = Optional.empty();
@@ -150,6 +168,7 @@ final class Lookahead {
         }
         if (whole && (offer.next().value() > next || lastEpoch.isEmpty())) {
             next = offer.next().value();
+            compactedAfter += offer.compactedAfter();
             lastEpoch = offer.lastEpoch();
         }
         if (!offer.runs().isEmpty()) {
@@ -180,9 +199,11 @@ final class Lookahead {
                     run.bytes() / run.count() * count,
                     run.epoch(),
                     run.timestampMillis(),
-                    run.keyHashes().subList(0, count));
+                    run.keyHashes().subList(0, count),
+                    run.compactedBefore());
         }
-        runs.addLast(kept);
+        runs.addLast(kept.afterCompacted(compactedAfter));
+        compactedAfter = 0;
         records += kept.count();
         resize(bytesOf(kept));
         next = kept.end().value();
@@ -210,6 +231,7 @@ final class Lookahead {
             var run = runs.getFirst();
             int used = (int) Math.min(run.count(), offset - run.start().value());
             records -= used - consumed;
+            compactedPassed += consumed == 0 ? run.compactedBefore() : 0;
             consumed = used;
             if (used == run.count()) {
                 runs.removeFirst();

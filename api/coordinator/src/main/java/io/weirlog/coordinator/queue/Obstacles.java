@@ -44,17 +44,20 @@ final class Obstacles {
     void observe(QueueRequest request, Changes changes) {
         nowMillis = changes.nowMillis();
         if (request instanceof QueueRequest.Take take
-                && queue.settings().deadTopic().isPresent()) {
+                && queue.settings().deadTopic().isPresent()
+                && queue.takes().admission().correction(take.wish()).isEmpty()) {
             visits.put(receivesKicks(take), new Visit(take.holder(), nowMillis));
         }
     }
 
     private boolean receivesKicks(QueueRequest.Take take) {
-        return take.wish()
-                .partitions()
-                .map(only ->
-                        only.stream().flatMap(id -> queue.source(id).stream()).anyMatch(Source::ofDeadTopic))
-                .orElse(true);
+        return queue.deadSources().limit(1).allMatch(source -> Admission.admits(take.wish(), source))
+                && take.wish()
+                        .partitions()
+                        .map(only -> only.stream()
+                                .flatMap(id -> queue.source(id).stream())
+                                .anyMatch(Source::ofDeadTopic))
+                        .orElse(true);
     }
 
     /// Whether the queue has workers, and none of them can get kicked jobs.

@@ -7,18 +7,35 @@ import java.util.Optional;
 
 /// The answer of a partition's leader to a [Demand].
 public sealed interface Offer {
-    /// The deliverable records from `from` to `next`. Offsets there that are in no run count as skipped: markers,
-    /// aborted and compacted records.
+    /// The deliverable records from `from` to `next`. Offsets there that are in no run are markers,
+    /// aborted records or compacted ones.
     ///
     /// @param from the demand's start as an offset, raised to `logStart`
     /// @param runs ascending; may be empty
     /// @param lastEpoch the leader epoch of the offset before `next`; empty if the log no longer knows it
     /// @param end the high watermark
+    /// @param compactedAfter the offsets after the last run that the log lacks
     record Records(
-            Offset logStart, Offset from, List<Run> runs, Offset next, Optional<LeaderEpoch> lastEpoch, Offset end)
+            Offset logStart,
+            Offset from,
+            List<Run> runs,
+            Offset next,
+            Optional<LeaderEpoch> lastEpoch,
+            Offset end,
+            long compactedAfter)
             implements Offer {
         public Records {
             runs = List.copyOf(runs);
+        }
+
+        public Records(
+                Offset logStart,
+                Offset from,
+                List<Run> runs,
+                Offset next,
+                Optional<LeaderEpoch> lastEpoch,
+                Offset end) {
+            this(logStart, from, runs, next, lastEpoch, end, 0);
         }
     }
 
@@ -36,11 +53,29 @@ public sealed interface Offer {
     /// @param bytes of all its records
     /// @param keyHashes one for each record if the demand asked for keys, with [#NO_KEY] for a record without one;
     ///     otherwise empty. The hashes are stored, so their function must never change.
-    record Run(Offset start, int count, int bytes, LeaderEpoch epoch, long timestampMillis, List<Long> keyHashes) {
+    /// @param compactedBefore the offsets since the previous run that the log lacks
+    record Run(
+            Offset start,
+            int count,
+            int bytes,
+            LeaderEpoch epoch,
+            long timestampMillis,
+            List<Long> keyHashes,
+            long compactedBefore) {
         public static final long NO_KEY = 0;
 
         public Run {
             keyHashes = List.copyOf(keyHashes);
+        }
+
+        public Run(Offset start, int count, int bytes, LeaderEpoch epoch, long timestampMillis, List<Long> keyHashes) {
+            this(start, count, bytes, epoch, timestampMillis, keyHashes, 0);
+        }
+
+        public Run afterCompacted(long more) {
+            return more == 0
+                    ? this
+                    : new Run(start, count, bytes, epoch, timestampMillis, keyHashes, compactedBefore + more);
         }
 
         public Offset end() {

@@ -75,6 +75,8 @@ public record QueueDescription(
     /// @param oldestMillis the timestamp of the first unfinished record's batch
     /// @param trouble present while the leader cannot be asked, or a job cannot be read
     /// @param suspects open records that run alone, because they may have crashed a worker
+    /// @param began where the queue began, while the log has earlier records; otherwise 0
+    /// @param forbidden whether none of the latest workers may read the topic
     public record Partition(
             String topic,
             TopicPartition partition,
@@ -87,6 +89,8 @@ public record QueueDescription(
             Totals totals,
             OptionalLong oldestMillis,
             Optional<Trouble> trouble,
+            long began,
+            boolean forbidden,
             long suspects) {}
 
     public record Trouble(String why, long sinceWallMillis) {}

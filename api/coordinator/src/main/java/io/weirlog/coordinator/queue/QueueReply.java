@@ -1,6 +1,8 @@
 package io.weirlog.coordinator.queue;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /// The replies to a [QueueRequest].
 public sealed interface QueueReply {
@@ -22,8 +24,19 @@ public sealed interface QueueReply {
     /// @param outcomes one for each settlement
     /// @param ranges by priority, and ascending within a partition; empty if the wait ended without records
     /// @param expectsOffers whether a leader has yet to report records that may exist already
-    record Taken(List<Settlement.Outcome> outcomes, List<LeasedRange> ranges, long leaseMillis, boolean expectsOffers)
-            implements QueueReply {}
+    /// @param topics those of the queue, if the take ended because its rights name others
+    record Taken(
+            List<Settlement.Outcome> outcomes,
+            List<LeasedRange> ranges,
+            long leaseMillis,
+            boolean expectsOffers,
+            Optional<Set<String>> topics)
+            implements QueueReply {
+        public Taken(
+                List<Settlement.Outcome> outcomes, List<LeasedRange> ranges, long leaseMillis, boolean expectsOffers) {
+            this(outcomes, ranges, leaseMillis, expectsOffers, Optional.empty());
+        }
+    }
 
     /// @param outcomes one for each settlement
     record Settled(List<Settlement.Outcome> outcomes) implements QueueReply {}

@@ -52,10 +52,17 @@ public sealed interface QueueRequest {
     ///
     /// @param others applies to all partitions that `starts` does not name, except those of the dead topic
     /// @param restores whether the positions come from a checkpoint, so that the records before them were finished
-    record Seek(String queue, UUID request, Map<TopicPartition, Start> starts, Optional<Start> others, boolean restores)
+    /// @param beginnings of a restore: where the queue began, if not at the start of the log
+    record Seek(
+            String queue,
+            UUID request,
+            Map<TopicPartition, Start> starts,
+            Optional<Start> others,
+            boolean restores,
+            Map<TopicPartition, Offset> beginnings)
             implements ToQueue {
         public Seek(String queue, UUID request, Map<TopicPartition, Start> starts, Optional<Start> others) {
-            this(queue, request, starts, others, false);
+            this(queue, request, starts, others, false, Map.of());
         }
     }
 
@@ -103,6 +110,7 @@ public sealed interface QueueRequest {
     /// @param partitions if present, only records of these
     /// @param wholeBatches whether both limits may be exceeded to finish a batch (Kafka's `batch_optimized`)
     /// @param withoutSuspects whether to pass over the records that must run alone
+    /// @param rights if present, only records of the readable topics
     record Wish(
             int jobsMax,
             long bytesMax,
@@ -110,7 +118,8 @@ public sealed interface QueueRequest {
             OptionalLong leaseMillis,
             Optional<Set<TopicPartition>> partitions,
             boolean wholeBatches,
-            boolean withoutSuspects) {
+            boolean withoutSuspects,
+            Optional<TopicRights> rights) {
         public Wish(
                 int jobsMax,
                 long bytesMax,
@@ -118,11 +127,23 @@ public sealed interface QueueRequest {
                 OptionalLong leaseMillis,
                 Optional<Set<TopicPartition>> partitions,
                 boolean wholeBatches) {
-            this(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, false);
+            this(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, false, Optional.empty());
         }
 
         public Wish passingSuspects(boolean passes) {
-            return new Wish(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, passes);
+            return new Wish(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, passes, rights);
+        }
+
+        public Wish withRights(TopicRights granted, long newWaitMillis) {
+            return new Wish(
+                    jobsMax,
+                    bytesMax,
+                    newWaitMillis,
+                    leaseMillis,
+                    partitions,
+                    wholeBatches,
+                    withoutSuspects,
+                    Optional.of(granted));
         }
 
         public static Wish of(int jobsMax, long bytesMax, long waitMillis) {

@@ -47,7 +47,9 @@ final class Selection {
         for (; source != null && jobsLeft > 0 && source.priority() >= priorityMin; source = candidates.higher(source)) {
             var ahead = source.lookahead();
             boolean wished = partitions.isEmpty() || partitions.get().contains(source.partition());
-            if (wished && !queue.takes().isPaused(source)) {
+            if (wished
+                    && Admission.admits(take.wish(), source)
+                    && !queue.takes().isPaused(source)) {
                 int before = ranges.size();
                 leaseReady(source);
                 openOffered(source);

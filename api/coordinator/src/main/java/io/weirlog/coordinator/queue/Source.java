@@ -44,6 +44,7 @@ final class Source {
     private final Lookahead lookahead;
     private final Books books;
     private Cursor cursor;
+    private String topic = "";
     private int priority;
     private long turn;
     private boolean ofDeadTopic;
@@ -103,7 +104,12 @@ final class Source {
         return ofDeadTopic;
     }
 
-    void setRole(int newPriority, boolean dead) {
+    String topic() {
+        return topic;
+    }
+
+    void setRole(String name, int newPriority, boolean dead) {
+        topic = name;
         candidates.remove(this);
         priority = newPriority;
         ofDeadTopic = dead;
@@ -118,7 +124,7 @@ final class Source {
     }
 
     void store(Cursor changed, Changes changes) {
-        cursor = books.withIntake(cursor, changed);
+        cursor = books.withBeginning(books.withIntake(cursor, changed));
         changes.put(new QueueRecord.CursorChanged(queue, partition, cursor));
     }
 

@@ -72,7 +72,7 @@ final class Subscriptions {
                     queue.letters().left(source, true, changes);
                     queue.feed().restart(source, changes);
                 }
-                source.setRole(priority, dead);
+                source.setRole(name, priority, dead);
             }
         }
         for (var source : List.copyOf(queue.sources())) {

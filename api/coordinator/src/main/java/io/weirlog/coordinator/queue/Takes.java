@@ -6,6 +6,7 @@ import io.weirlog.coordinator.Timetable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +25,16 @@ final class Takes {
     private final Map<UUID, Waiter> waiting = new LinkedHashMap<>();
     private final Timetable<UUID> deadlines = new Timetable<>();
     private final Timetable<TopicPartition> pauses = new Timetable<>();
+    private final Admission admission = new Admission();
 
     private record Waiter(RequestNumber number, QueueRequest.Take take, List<Settlement.Outcome> outcomes) {}
 
     Takes(WorkQueue queue) {
         this.queue = queue;
+    }
+
+    Admission admission() {
+        return admission;
     }
 
     int waiting() {
@@ -74,7 +80,10 @@ final class Takes {
         var waiter = new Waiter(number, take, queue.settling().settle(take.settlements(), repeated, changes));
         endWait(take.request(), changes);
         var leased = repeated ? queue.slots().leasedBy(take.request()) : List.<OpenSlot>of();
-        if (leased.isEmpty()) {
+        if (leased.isEmpty() && admission.correction(take.wish()).isPresent()) {
+            answer(waiter, List.of(), changes);
+        } else if (leased.isEmpty()) {
+            admission.arrived(take.wish(), changes.nowMillis());
             waiting.put(take.request(), waiter);
             deadlines.set(
                     take.request(),
@@ -109,11 +118,26 @@ final class Takes {
     /// Leases records to the takes that can get some, and ends the waits whose time is over.
     void serve(Changes changes) {
         pauses.due(changes.nowMillis()).forEach(pauses::remove);
+        if (admission.follow(queue.settings())) {
+            List.copyOf(waiting.values()).stream()
+                    .map(Waiter::take)
+                    .filter(take -> admission.correction(take.wish()).isPresent())
+                    .forEach(take -> endWait(take.request(), changes));
+        }
+        // Takes with the rights of one that got nothing get nothing either.
+        var unserved = new HashSet<TopicRights>();
         for (var line = waiting.values().iterator();
                 line.hasNext()
                         && !queue.settings().paused()
                         && !queue.candidates().isEmpty(); ) {
             var waiter = line.next();
+            var limited = waiter.take()
+                    .wish()
+                    .rights()
+                    .filter(rights -> !rights.refused().isEmpty());
+            if (limited.filter(unserved::contains).isPresent()) {
+                continue;
+            }
             var ranges = JobControls.withoutDropped(
                     queue, () -> Selection.lease(queue, waiter.take(), leaseMillis(waiter), changes), changes);
             if (!ranges.isEmpty()) {
@@ -121,7 +145,10 @@ final class Takes {
                 answer(waiter, ranges, changes);
             } else if (waiter.take().wish().partitions().isEmpty()
                     && !waiter.take().wish().withoutSuspects()) {
-                break; // No partition has a record for the takes behind it either.
+                if (limited.isEmpty()) {
+                    break; // No partition has a record for the takes behind it either.
+                }
+                unserved.add(limited.get());
             }
         }
         deadlines.due(changes.nowMillis()).forEach(request -> endWait(request, changes));
@@ -179,7 +206,8 @@ final class Takes {
                         waiter.outcomes(),
                         ranges,
                         leaseMillis(waiter),
-                        queue.feed().expectsOffers()));
+                        queue.feed().expectsOffers(),
+                        admission.correction(waiter.take().wish())));
     }
 
     private long leaseMillis(Waiter waiter) {

@@ -156,6 +156,7 @@ final class SimPartition {
         }
         int from = Math.max(asked, logStart);
         int next = from;
+        long compacted = 0;
         var runs = new ArrayList<Offer.Run>();
         while (next < end()
                 && next - from < recordsMax
@@ -177,12 +178,22 @@ final class SimPartition {
                         keys.size() * RECORD_BYTES,
                         new LeaderEpoch(first.epoch),
                         next,
-                        demand.keys() ? keys : List.of()));
+                        demand.keys() ? keys : List.of(),
+                        compacted));
+                compacted = 0;
+            } else if (first.compacted) {
+                compacted++;
             }
             next += Math.max(1, keys.size());
         }
         return new Offer.Records(
-                new Offset(logStart), new Offset(from), runs, new Offset(next), epochBefore(next), new Offset(end()));
+                new Offset(logStart),
+                new Offset(from),
+                runs,
+                new Offset(next),
+                epochBefore(next),
+                new Offset(end()),
+                compacted);
     }
 
     /// Whether a leader holds this answer back until its log changes.

@@ -10,11 +10,13 @@ import io.weirlog.coordinator.queue.QueueLimits;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.QueueRequest;
 import io.weirlog.coordinator.queue.Settlement;
+import io.weirlog.coordinator.queue.TopicRights;
 import io.weirlog.coordinator.queue.Verdict;
 import io.weirlog.internal.v1.JobLease;
 import io.weirlog.internal.v1.JobPartition;
 import io.weirlog.internal.v1.JobPartitions;
 import io.weirlog.internal.v1.JobRange;
+import io.weirlog.internal.v1.JobTopics;
 import io.weirlog.internal.v1.JobVerdict;
 import io.weirlog.internal.v1.LeaseRangesRequest;
 import io.weirlog.internal.v1.LeaseRangesResponse;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -212,6 +215,9 @@ public final class LeaseMessages {
                 .setWithoutSuspects(wish.withoutSuspects())
                 .setWholeBatches(wish.wholeBatches());
         wish.leaseMillis().ifPresent(message::setLeaseMillis);
+        wish.rights()
+                .ifPresent(rights -> message.setReadable(encodeTopics(rights.readable()))
+                        .addAllRefused(new TreeSet<>(rights.refused())));
         wish.partitions().ifPresent(only -> message.setOnly(encodeAll(only)));
         return message.build();
     }
@@ -224,7 +230,11 @@ public final class LeaseMessages {
                 message.hasLeaseMillis() ? OptionalLong.of(message.getLeaseMillis()) : OptionalLong.empty(),
                 message.hasOnly() ? Optional.of(decodeAll(message.getOnly())) : Optional.empty(),
                 message.getWholeBatches(),
-                message.getWithoutSuspects());
+                message.getWithoutSuspects(),
+                message.hasReadable()
+                        ? Optional.of(new TopicRights(
+                                Set.copyOf(message.getReadable().getNamesList()), Set.copyOf(message.getRefusedList())))
+                        : Optional.empty());
         return new QueueRequest.Take(
                 message.getQueue(),
                 requestId(message.getRequestId()),
@@ -239,6 +249,7 @@ public final class LeaseMessages {
                 .addAllOutcomes(encodeOutcomes(taken.outcomes()))
                 .setLeaseMillis(taken.leaseMillis())
                 .setExpectsOffers(taken.expectsOffers());
+        taken.topics().map(LeaseMessages::encodeTopics).ifPresent(message::setTopics);
         for (var range : taken.ranges()) {
             message.addRanges(JobRange.newBuilder()
                     .setLease(encodeLease(range.lease()))
@@ -269,7 +280,8 @@ public final class LeaseMessages {
                 decodeOutcomes(message.getOutcomesList()),
                 ranges,
                 message.getLeaseMillis(),
-                message.getExpectsOffers());
+                message.getExpectsOffers(),
+                message.hasTopics() ? Optional.of(Set.copyOf(message.getTopics().getNamesList())) : Optional.empty());
     }
 
     private static JobLease encodeLease(Claim.Lease lease) {
@@ -281,5 +293,9 @@ public final class LeaseMessages {
 
     private static Claim.Lease decodeLease(JobLease lease) {
         return new Claim.Lease(lease.getIncarnation(), lease.getNumber());
+    }
+
+    private static JobTopics encodeTopics(Set<String> names) {
+        return JobTopics.newBuilder().addAllNames(new TreeSet<>(names)).build();
     }
 }

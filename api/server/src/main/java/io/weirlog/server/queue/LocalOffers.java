@@ -140,6 +140,7 @@ public final class LocalOffers {
                 .setFromOffset(from)
                 .addAllRuns(scan.runs())
                 .setNextOffset(scan.next())
+                .setCompactedAfter(scan.compacted())
                 .setHighWatermark(data.toldWatermark().value());
         reads.epochBefore(id, scan.next()).ifPresent(last -> offer.setLastEpoch(last.value()));
         return offer.build();

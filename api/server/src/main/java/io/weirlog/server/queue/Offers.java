@@ -83,7 +83,8 @@ public final class Offers {
                         run.getSizeBytes(),
                         new LeaderEpoch(run.getLeaderEpoch()),
                         run.getTimestampMillis(),
-                        run.getKeyHashesList()))
+                        run.getKeyHashesList(),
+                        run.getCompactedBefore()))
                 .toList();
         return new Offer.Records(
                 new Offset(response.getLogStartOffset()),
@@ -91,6 +92,7 @@ public final class Offers {
                 runs,
                 next,
                 epoch,
-                new Offset(response.getHighWatermark()));
+                new Offset(response.getHighWatermark()),
+                response.getCompactedAfter());
     }
 }

@@ -24,6 +24,7 @@ import io.weirlog.storage.v1.QueueSlotRecord;
 import io.weirlog.storage.v1.QueueStartRecord;
 import java.util.ArrayList;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Encodes the records of `__queues` as keys and values (`weirlog/storage/v1/queues.proto`).
 final class QueueRecordCodec {
@@ -171,6 +172,7 @@ final class QueueRecordCodec {
                 .addAllDroppedOffsets(cursor.marks().dropped())
                 .setTotals(TotalsCodec.value(cursor.totals()));
         LetterCodec.add(cursor.kick(), record);
+        cursor.marks().began().ifPresent(record::setFirstOffset);
         cursor.unresolved().ifPresent(start -> record.setUnresolved(value(start)));
         for (var each : cursor.position().epochs()) {
             record.addEpochs(QueueCursorRecord.EpochEnd.newBuilder()
@@ -240,7 +242,10 @@ final class QueueRecordCodec {
                 record.hasUnresolved() ? Optional.of(start(record.getUnresolved())) : Optional.empty(),
                 new Position(record.getOffset(), record.getFloor(), epochs),
                 TotalsCodec.totals(record.getTotals()),
-                new Cursor.Marks(record.getRepeatsBefore(), record.getDroppedOffsetsList()),
+                new Cursor.Marks(
+                        record.getRepeatsBefore(),
+                        record.getDroppedOffsetsList(),
+                        record.hasFirstOffset() ? OptionalLong.of(record.getFirstOffset()) : OptionalLong.empty()),
                 LetterCodec.kick(record.getKick()));
     }
 }

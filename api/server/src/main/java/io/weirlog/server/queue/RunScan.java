@@ -50,6 +50,7 @@ final class RunScan {
     private long next;
     private long records;
     private boolean endsWithinBatch;
+    private long compacted;
 
     /// Bounds the batches that all scans have in memory.
     ///
@@ -86,6 +87,11 @@ final class RunScan {
         return next;
     }
 
+    /// Returns the offsets between the last run and [#next] that the log lacks.
+    long compacted() {
+        return compacted;
+    }
+
     /// @throws MalformedBatchException at a damaged batch; the runs before it are valid
     void run() throws IOException, MalformedBatchException {
         int at = 0;
@@ -94,6 +100,7 @@ final class RunScan {
         }
         if (slice.isEmpty()) {
             // Compaction may have left no batch up to the end of the log.
+            compacted += Math.max(0, slice.nextOffset().value() - next);
             next = Math.max(next, slice.nextOffset().value());
         }
     }
@@ -121,10 +128,12 @@ final class RunScan {
             long start = Math.max(next, base);
             int count = (int) (header.nextOffset() - start);
             runs.add(newRun(header, start)
+                    .setCompactedBefore(compacted + start - next)
                     .setCount(count)
                     .setSizeBytes((int) ((long) size * count / header.recordCount()))
                     .build());
             records += count;
+            compacted = 0;
             next = header.nextOffset();
         } else {
             holding(permits.any(), () -> unpack(at, size));
@@ -156,6 +165,8 @@ final class RunScan {
         }
         var found = new ArrayList<OfferedRun.Builder>();
         long end = batch.nextOffset();
+        long seen = Math.max(next, batch.baseOffset());
+        long lacking = compacted + seen - next;
         if (hasJobs(batch)) {
             var reader = RecordReader.open(batch, unpackedBytesMax);
             // A compressed batch may have millions of records, and each adds to the offer.
@@ -164,8 +175,11 @@ final class RunScan {
                     end = reader.offset();
                     break;
                 }
+                lacking += Math.max(0, reader.offset() - seen);
+                seen = Math.max(seen, reader.offset() + 1);
                 if (reader.offset() >= next && isJob(reader)) {
-                    addRecord(found, batch, reader);
+                    addRecord(found, batch, reader, lacking);
+                    lacking = 0;
                     count++;
                 }
             }
@@ -174,6 +188,7 @@ final class RunScan {
             runs.add(run.build());
             records += run.getCount();
         }
+        compacted = lacking + (batch.isControl() || aborted.has(batch) ? 0 : end - seen);
         endsWithinBatch = end < batch.nextOffset();
         next = end;
     }
@@ -186,10 +201,10 @@ final class RunScan {
                                 QUEUE_HEADER, request.getLettersOfBytes().toByteArray()));
     }
 
-    private void addRecord(List<OfferedRun.Builder> found, RecordBatch batch, RecordReader reader) {
+    private void addRecord(List<OfferedRun.Builder> found, RecordBatch batch, RecordReader reader, long lacking) {
         if (found.isEmpty()
                 || found.getLast().getStartOffset() + found.getLast().getCount() != reader.offset()) {
-            found.add(newRun(batch, reader.offset()));
+            found.add(newRun(batch, reader.offset()).setCompactedBefore(lacking));
         }
         var run = found.getLast();
         run.setCount(run.getCount() + 1).setSizeBytes(run.getSizeBytes() + reader.recordBytes());

@@ -89,6 +89,8 @@ class RunScanTest {
                 ByteBuffer.allocate(1_000).put(first.slice()).put(last.slice()).flip(), 0, 100, false);
         scan.run();
         assertEquals(List.of(0L, 1L, 5L, 6L), offsets(scan));
+        assertEquals(3, scan.runs().getLast().getCompactedBefore());
+        assertEquals(0, scan.compacted());
         assertEquals(END, scan.next());
     }
 

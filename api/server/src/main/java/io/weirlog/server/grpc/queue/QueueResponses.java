@@ -65,6 +65,8 @@ final class QueueResponses {
                 .setTopicId(Uuids.bytes(one.partition().topicId()))
                 .setPartition(one.partition().partition())
                 .setOfDeadTopic(one.ofDeadTopic())
+                .setFirstOffset(one.began())
+                .setForbidden(one.forbidden())
                 .setOpenJobs(one.backlog().open())
                 .setFigures(figures(one.backlog(), one.totals(), one.oldestMillis()));
         one.start().ifPresent(offset -> message.setStartOffset(offset.value()));

@@ -34,6 +34,8 @@ import io.weirlog.v1.KickQueueResponse;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.Routing;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -129,10 +131,7 @@ final class QueueRpcs {
     private static QueueRequest change(ChangeQueueRequest message) {
         var queue = message.getQueue();
         var request = LeaseMessages.requestId(message.getRequestId());
-        var offsets = new TreeMap<TopicPartition, Offset>();
-        message.getOffsetsList()
-                .forEach(one ->
-                        offsets.put(LeaseMessages.decode(one.getPartition()), LeaseMessages.offset(one.getOffset())));
+        var offsets = offsets(message.getOffsetsList());
         Function<Action, QueueRequest> control = action -> new QueueRequest.Control(queue, request, action);
         return switch (message.getChangeCase()) {
             case CREATE ->
@@ -149,7 +148,13 @@ final class QueueRpcs {
             case SEEK -> {
                 var starts = new TreeMap<TopicPartition, Start>();
                 offsets.forEach((partition, offset) -> starts.put(partition, new Start.At(offset)));
-                yield new QueueRequest.Seek(queue, request, starts, Optional.empty(), message.getRestores());
+                yield new QueueRequest.Seek(
+                        queue,
+                        request,
+                        starts,
+                        Optional.empty(),
+                        message.getRestores(),
+                        offsets(message.getBeginningsList()));
             }
             case DELETE -> new QueueRequest.Delete(queue, request);
             case SET_PAUSED -> control.apply(new Action.SetPaused(message.getSetPaused()));
@@ -163,6 +168,13 @@ final class QueueRpcs {
 
     private static Action onJob(JobOffset job, BiFunction<TopicPartition, Offset, Action> action) {
         return action.apply(LeaseMessages.decode(job.getPartition()), LeaseMessages.offset(job.getOffset()));
+    }
+
+    private static Map<TopicPartition, Offset> offsets(List<JobOffset> messages) {
+        var offsets = new TreeMap<TopicPartition, Offset>();
+        messages.forEach(
+                one -> offsets.put(LeaseMessages.decode(one.getPartition()), LeaseMessages.offset(one.getOffset())));
+        return offsets;
     }
 
     /// @param reader throws a [ProblemException] for a malformed message

@@ -14,34 +14,34 @@ import io.weirlog.v1.WorkUpdate;
 import java.util.List;
 
 /// The client's end of one Work stream.
-final class TestWorker implements AutoCloseable {
-    final StreamProbe<WorkResponse> responses = new StreamProbe<>();
+public final class TestWorker implements AutoCloseable {
+    public final StreamProbe<WorkResponse> responses = new StreamProbe<>();
     final StreamObserver<WorkRequest> requests;
 
     TestWorker(TestQueue queue) {
         requests = QueueServiceGrpc.newStub(queue.channel()).work(responses);
     }
 
-    TestWorker(TestQueue queue, WorkInitial.Builder initial) {
+    public TestWorker(TestQueue queue, WorkInitial.Builder initial) {
         this(queue);
         requests.onNext(WorkRequest.newBuilder()
                 .setInitial(initial.setQueue(queue.name()))
                 .build());
     }
 
-    static WorkInitial.Builder credit(int jobs) {
+    public static WorkInitial.Builder credit(int jobs) {
         return WorkInitial.newBuilder().setCredit(jobs);
     }
 
-    void send(WorkUpdate.Builder update) {
+    public void send(WorkUpdate.Builder update) {
         requests.onNext(WorkRequest.newBuilder().setUpdate(update).build());
     }
 
-    List<Job> jobs() throws InterruptedException {
+    public List<Job> jobs() throws InterruptedException {
         return responses.next(WorkResponse::hasJobs).getJobs().getJobsList();
     }
 
-    WorkSettled settled() throws InterruptedException {
+    public WorkSettled settled() throws InterruptedException {
         return responses.next(WorkResponse::hasSettled).getSettled();
     }
 

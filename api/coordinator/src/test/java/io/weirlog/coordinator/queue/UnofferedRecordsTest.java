@@ -1,0 +1,65 @@
+package io.weirlog.coordinator.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.Offset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// A queue accounts for the records that no worker was offered.
+class UnofferedRecordsTest {
+    private final QueueBench bench = new QueueBench();
+
+    private long began() {
+        return bench.describe().partitions().getFirst().began();
+    }
+
+    private void seek(long offset) {
+        bench.ask(new QueueRequest.Seek(
+                QueueBench.QUEUE,
+                bench.id(),
+                Map.of(bench.mail.id, new Start.At(new Offset(offset))),
+                Optional.empty()));
+    }
+
+    @Test
+    void theBeginningIsFoundAtTheRaiseAndOnlyFalls() {
+        QueueBench.put(bench.mail, 100);
+        bench.create(QueueBench.settings().start(Start.LATEST));
+        QueueBench.put(bench.mail, 50);
+        bench.take(5, bench.take(10).getFirst().settle(Verdict.DONE));
+        assertEquals(0, began());
+        bench.raise();
+        assertEquals(100, began());
+        seek(150);
+        bench.reload();
+        assertEquals(100, began());
+        seek(60);
+        assertEquals(60, began());
+        bench.mail.deleteBefore(60);
+        assertEquals(0, began());
+    }
+
+    @Test
+    void compactedJobsAreGoneAndMarkersAreNot() {
+        bench.raise();
+        QueueBench.put(bench.mail, 5);
+        bench.mail.endTransaction(SimPartition.Kind.COMMITTED);
+        QueueBench.put(bench.mail, 5);
+        List.of(0, 1, 4, 6, 10).forEach(offset -> bench.mail.entries().get(offset).compacted = true);
+        bench.create(QueueBench.settings());
+        assertEquals("mail 2-3", bench.text(bench.take(1)));
+        bench.reload();
+        QueueBench.put(bench.mail, 1);
+        assertEquals("mail 3-4, mail 7-10, mail 11-12", bench.text(bench.take(10)));
+        var totals = bench.describe().totals();
+        assertEquals(
+                List.of(5L, 1L, 11L),
+                List.of(
+                        totals.goneBy().compaction(),
+                        totals.skipped(),
+                        totals.intake().put()));
+    }
+}
