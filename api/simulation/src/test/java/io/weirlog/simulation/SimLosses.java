@@ -231,9 +231,7 @@ final class SimLosses implements Activity {
     private static boolean isHidden(Path directory, FaultyStorage before, FaultyStorage after, Offset saved)
             throws IOException {
         var log = new StoredLog(after, directory).afterReplay();
-        // The power may fail before the log is opened, and `synced-offset` then falls back to its durable value.
-        var durable = new StoredLog(log.disk().recoverAs(LossMode.ALL_LOST, 0), directory);
-        return log.end() >= Math.max(saved.value(), durable.recordedSyncedEnd())
+        return log.end() >= Math.max(saved.value(), log.recordedSyncedEnd())
                 && log.end() < new StoredLog(before, directory).afterReplay().end();
     }
 
