@@ -86,9 +86,11 @@ final class LogChoice {
     }
 
     /// A replica that is being added is left out: it may still have the log from before an earlier removal.
+    /// So is one whose additional records are damaged, because no follower could get past them.
     private Verdict againstOthers(LogEnd bestComplete) {
         var ahead = ranked(partition.settledReplicas()).stream()
                 .filter(log -> log.isAheadOf(bestComplete) && log.covers(bestComplete))
+                .filter(log -> log.damagedEnd() <= bestComplete.endOffset())
                 .findFirst();
         if (ahead.isEmpty()) {
             return mayLeadOnceReported(partition.settledReplicas());

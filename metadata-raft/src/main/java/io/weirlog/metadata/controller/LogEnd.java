@@ -9,7 +9,9 @@ import java.util.List;
 /// @param syncedOffset the records before it are durable; 0 from brokers before version 0.4.0
 /// @param epochs the latest ones, the latest first. A leader begins its epoch before it writes, so the first may have
 ///     no record
-public record LogEnd(BrokerId broker, long startOffset, long endOffset, long syncedOffset, List<EpochEnd> epochs) {
+/// @param damagedEnd no record from this offset on is known to be damaged
+public record LogEnd(
+        BrokerId broker, long startOffset, long endOffset, long syncedOffset, List<EpochEnd> epochs, long damagedEnd) {
     /// @param endOffset one past the last record that the epoch wrote
     public record EpochEnd(int epoch, long endOffset) {}
 
@@ -19,6 +21,11 @@ public record LogEnd(BrokerId broker, long startOffset, long endOffset, long syn
 
     public LogEnd {
         epochs = List.copyOf(epochs);
+    }
+
+    /// Describes a log without known damage.
+    public LogEnd(BrokerId broker, long startOffset, long endOffset, long syncedOffset, List<EpochEnd> epochs) {
+        this(broker, startOffset, endOffset, syncedOffset, epochs, 0);
     }
 
     /// Orders the logs of one partition, the most complete first. Logs with the same records keep their order.

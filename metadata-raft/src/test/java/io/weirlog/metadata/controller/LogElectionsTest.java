@@ -118,6 +118,17 @@ class LogElectionsTest {
         assertFalse(LogChoice.isComplete(partition(), ONE));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {30, 31})
+    void aLongerLogLeadsUnlessItsAdditionalRecordsAreDamaged(long damagedEnd) {
+        failAll(4, Map.of("min.insync.replicas", "1"));
+        returns(ONE, 60);
+        returns(TWO, 30);
+        reports.put(ONE, Map.of(id(), new LogEnd(ONE, 0, 60, 60, List.of(new LogEnd.EpochEnd(0, 60)), damagedEnd)));
+
+        assertEquals(Optional.of(damagedEnd > 30 ? TWO : ONE), leaderAfter(WAIT_MILLIS / 2));
+    }
+
     @Test
     void aShorterLogLeavesBeforeItsBrokerIsReady() {
         failAll(4, Map.of());

@@ -100,12 +100,14 @@ public final class BrokerReporter {
     }
 
     LogEnd end(PartitionLog log) {
+        var damaged = log.repair().damaged();
         return new LogEnd(
                 self,
                 log.logStartOffset().value(),
                 log.logEndOffset().value(),
                 log.syncedOffset().value(),
-                epochs(log));
+                epochs(log),
+                damaged.isEmpty() ? 0 : damaged.getLast().to().value());
     }
 
     private static List<LogEnd.EpochEnd> epochs(PartitionLog log) {

@@ -143,7 +143,8 @@ public final class BrokerReports {
                 .setLog(ref(id))
                 .setStartOffset(end.startOffset())
                 .setEndOffset(end.endOffset())
-                .setSyncedOffset(end.syncedOffset());
+                .setSyncedOffset(end.syncedOffset())
+                .setDamagedEnd(end.damagedEnd());
         end.epochs()
                 .forEach(epoch -> log.addEpochsBuilder().setEpoch(epoch.epoch()).setEndOffset(epoch.endOffset()));
         return log.build();
@@ -152,7 +153,13 @@ public final class BrokerReports {
     static LogEnd logEnd(BrokerId broker, LogOutline log) {
         var epochs =
                 log.getEpochsList().stream().map(epoch -> new LogEnd.EpochEnd(epoch.getEpoch(), epoch.getEndOffset()));
-        return new LogEnd(broker, log.getStartOffset(), log.getEndOffset(), log.getSyncedOffset(), epochs.toList());
+        return new LogEnd(
+                broker,
+                log.getStartOffset(),
+                log.getEndOffset(),
+                log.getSyncedOffset(),
+                epochs.toList(),
+                log.getDamagedEnd());
     }
 
     private static BrokerReport report(BrokerId broker, DescribeBrokerResponse response) {
