@@ -131,9 +131,10 @@ public final class JournalReplay {
         try (var file = new SyncedOffsetFile(storage, directory)) {
             if (offset > 0 && offset > SyncedOffsetFile.read(storage, directory).orElse(0L)) {
                 file.write(offset);
-                if (syncs) {
-                    file.sync();
-                }
+            }
+            // A process that was killed may have written the offset without a sync.
+            if (offset > 0 && syncs) {
+                file.open().syncData();
             }
         } catch (IOException e) {
             // The records are safe, and a bad file must fail only its own log.

@@ -126,6 +126,21 @@ class JournalTest {
     }
 
     @Test
+    void aReplaySyncsTheOffsetThatAKilledReplayHasWritten() throws IOException {
+        journal(3);
+        var end = log.logEndOffset().value();
+        var left = disk.recoverAs(LossMode.ALL_LOST, 0);
+        try (var file = new SyncedOffsetFile(left, log.directory())) {
+            file.write(end);
+        }
+
+        JournalReplay.run(left, FOLDER, false);
+
+        var durable = left.recoverAs(LossMode.ALL_LOST, 0);
+        assertEquals(end, SyncedOffsetFile.read(durable, log.directory()).orElse(0L));
+    }
+
+    @Test
     void oneSyncServesAllLogs() throws IOException {
         var logs = List.of(log, joined("other-0"), joined("x".repeat(249) + "-0"));
         var syncs = disk.faults().calls(Operation.SYNC);
