@@ -12,16 +12,18 @@ import java.util.stream.IntStream;
 /// The directory of a log that damage keeps from being opened (L3). It can be repaired, and it supplies its sound
 /// batches to the repairs of other replicas. It serves no reader: its producers and transactions are unknown.
 ///
-/// Its view ends at the synced offset. The sound batches that follow are supplied too, and the repair of the last
-/// segment keeps them.
+/// Its view ends at the synced offset, or at a later end that its opener knows. The sound batches that follow are
+/// supplied too, and the repair of the last segment keeps them.
 public final class DamagedLog implements AutoCloseable {
     private final LogContext context;
     private final LogState state;
     private final LogRepair repair;
     private final boolean wasClosedCleanly;
+    private final long syncedEnd;
 
-    private DamagedLog(LogContext context, LogView view) throws IOException {
+    private DamagedLog(LogContext context, LogView view, long syncedEnd) throws IOException {
         this.context = context;
+        this.syncedEnd = syncedEnd;
         this.state = new LogState(context.identity(), view);
         this.wasClosedCleanly =
                 CleanShutdownMarker.read(context.storage(), context.directory()).isPresent();
@@ -34,19 +36,17 @@ public final class DamagedLog implements AutoCloseable {
     /// Empty if the log lacks its epochs or its first segment: then nothing says which batches belong to it.
     public static Optional<DamagedLog> open(
             Storage storage, Path directory, PartitionIdentity identity, LogConfig config) throws IOException {
-        var context = new LogContext(storage, directory, identity, config, DelayedTasks.AT_ONCE);
-        var view = load(context);
-        return view.isPresent() ? Optional.of(new DamagedLog(context, view.get())) : Optional.empty();
+        return open(storage, directory, identity, config, Offset.ZERO);
     }
 
-    private static Optional<LogView> load(LogContext context) throws IOException {
-        var storage = context.storage();
+    /// @param writtenEnd the log had all batches before it; see [LogOpenFailure.CorruptMiddle#syncedEnd]
+    public static Optional<DamagedLog> open(
+            Storage storage, Path directory, PartitionIdentity identity, LogConfig config, Offset writtenEnd)
+            throws IOException {
+        var context = new LogContext(storage, directory, identity, config, DelayedTasks.AT_ONCE);
         var names = storage.list(context.directory());
         JournalMember.requireLeft(context.directory(), names);
-        var all = names.stream()
-                .flatMap(name ->
-                        LogFileNames.baseOffset(name, LogFileNames.LOG).stream().boxed())
-                .toList();
+        var all = bases(names);
         var epochs = EpochFile.read(storage, context.directory());
         if (all.isEmpty() || epochs.isEmpty()) {
             return Optional.empty();
@@ -54,13 +54,13 @@ public final class DamagedLog implements AutoCloseable {
         var epochsStart = epochs.get().start().map(Offset::value).orElse(Long.MAX_VALUE);
         var start =
                 OffsetFile.LOG_START.read(storage, context.directory()).orElse(Math.min(all.getFirst(), epochsStart));
-        var end = Math.max(
-                start, LogRecovery.syncedEnd(context, all, CleanShutdownMarker.read(storage, context.directory())));
+        var syncedEnd = LogRecovery.syncedEnd(context, all, CleanShutdownMarker.read(storage, context.directory()));
+        var end = Math.max(start, Math.max(syncedEnd, writtenEnd.value()));
         if (all.getFirst() > start) {
             return Optional.empty();
         }
         var bases = all.stream().filter(base -> base <= end).toList();
-        return Optional.of(viewOf(context, bases, start, end, epochs.get()));
+        return Optional.of(new DamagedLog(context, viewOf(context, bases, start, end, epochs.get()), syncedEnd));
     }
 
     private static LogView viewOf(LogContext context, List<Long> bases, long start, long end, EpochHistory epochs)
@@ -81,6 +81,51 @@ public final class DamagedLog implements AutoCloseable {
 
     public LogRepair repair() {
         return repair;
+    }
+
+    /// The end of its view.
+    public Offset end() {
+        return new Offset(state.view().logEndOffset());
+    }
+
+    public Optional<LeaderEpoch> latestEpoch() {
+        return state.view().epochs().latest();
+    }
+
+    /// Whether a power failure can explain damage at this offset, because no sync of it is recorded (L2).
+    public boolean mayBeTornAt(Offset offset) {
+        return offset.value() >= syncedEnd;
+    }
+
+    /// The bytes that [#copyTail] writes.
+    public long bytesFrom(Offset from) throws IOException {
+        var bytes = 0L;
+        for (var base : basesFrom(from)) {
+            bytes += context.storage().sizeBytes(context.segmentFile(base, LogFileNames.LOG));
+        }
+        return bytes;
+    }
+
+    /// Works like [PartitionLog#copyTail], but copies whole segments, because damage may hide the offset's position.
+    public void copyTail(Offset from, Path directory) throws IOException {
+        state.checkOpen();
+        LogTail.copySegments(context, basesFrom(from), from.value(), directory);
+    }
+
+    /// The list includes the segments beyond the view.
+    private List<Long> basesFrom(Offset from) throws IOException {
+        var view = state.view();
+        var first = view.segment(view.segmentIndexOf(from.value())).baseOffset();
+        return bases(context.storage().list(context.directory())).stream()
+                .filter(base -> base >= first)
+                .toList();
+    }
+
+    private static List<Long> bases(List<String> names) {
+        return names.stream()
+                .flatMap(name ->
+                        LogFileNames.baseOffset(name, LogFileNames.LOG).stream().boxed())
+                .toList();
     }
 
     /// The bytes of the segments in its view.
@@ -141,13 +186,12 @@ public final class DamagedLog implements AutoCloseable {
         leave(before);
     }
 
-    /// Closes the log, and makes the next opening truncate the damage at `from` as a torn tail. Used when the leader
-    /// lacks these offsets, so that the replica would truncate them anyway.
+    /// Closes the log, and makes the next opening truncate the damage at `from` as a torn tail.
     public void closeAndGiveUp(Offset from) throws IOException {
         close();
         var synced = new SyncedOffsetFile(context.storage(), context.directory());
         try {
-            synced.lowerTo(from.value());
+            synced.lowerTo(Math.min(from.value(), syncedEnd));
         } finally {
             synced.close();
         }

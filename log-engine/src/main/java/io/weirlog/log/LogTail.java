@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.log.storage.SmallFiles;
+import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,12 +25,33 @@ final class LogTail {
             var base = isFirst ? cut.endOffset() : view.segment(i).baseOffset();
             var file = LogFileNames.segmentFile(target, base, LogFileNames.LOG);
             copyBytes(context, view.segment(i).file(), isFirst ? cut.position() : 0, view.endPosition(i), file);
-            // Indexes are sparse, so empty ones are valid.
-            for (var suffix : List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX)) {
-                storage.openForWrite(LogFileNames.segmentFile(target, base, suffix))
-                        .close();
-            }
+            createIndexes(storage, target, base);
         }
+        finish(context, start, target);
+    }
+
+    /// See [DamagedLog#copyTail].
+    static void copySegments(LogContext context, List<Long> bases, long start, Path target) throws IOException {
+        var storage = context.storage();
+        storage.createDirectories(target);
+        for (var base : bases) {
+            var source = context.segmentFile(base, LogFileNames.LOG);
+            var sizeBytes = (int) Math.min(storage.sizeBytes(source), Integer.MAX_VALUE);
+            copyBytes(context, source, 0, sizeBytes, LogFileNames.segmentFile(target, base, LogFileNames.LOG));
+            createIndexes(storage, target, base);
+        }
+        finish(context, start, target);
+    }
+
+    /// Indexes are sparse, so empty ones are valid.
+    private static void createIndexes(Storage storage, Path target, long base) throws IOException {
+        for (var suffix : List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX)) {
+            storage.openForWrite(LogFileNames.segmentFile(target, base, suffix)).close();
+        }
+    }
+
+    private static void finish(LogContext context, long start, Path target) throws IOException {
+        var storage = context.storage();
         if (context.offsetsMayHaveGaps()) {
             OffsetFile.FIRST_DIRTY.write(storage, target, start);
         }

@@ -148,7 +148,8 @@ final class UncleanStart {
         checkNothingSyncedIsLost(syncedEnd, bases.getLast(), good.getLast().validBytes(), "the log ends too early");
     }
 
-    /// Saves a hinted end beyond the damage as the synced offset, because the repair of a [DamagedLog] uses that file.
+    /// Returns the end up to which a [DamagedLog] is repaired, and saves it as the synced offset. Without syncs, a torn
+    /// write can look like a wrong bit. The synced offset then stays, so that a repair can still give the batch up.
     private long syncedEndWith(LogHints hints) throws IOException {
         var hintedEnd = hints.watermark().value();
         if (hintedEnd <= Math.max(syncedEnd, scan.nextOffset())) {
@@ -156,6 +157,9 @@ final class UncleanStart {
         }
         if (hints.prefix() != LogHints.Prefix.SYNCED) {
             syncSegments();
+        }
+        if (hints.prefix() == LogHints.Prefix.MAY_BE_TORN && context.config().durability() != Durability.FSYNC) {
+            return hintedEnd;
         }
         if (first + 1 < bases.size()) {
             ScanMarker.write(context, bases.get(first));

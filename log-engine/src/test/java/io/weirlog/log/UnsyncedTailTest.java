@@ -99,9 +99,12 @@ class UnsyncedTailTest {
         var hints = new LogHints(Optional.empty(), new Offset(10), LogHints.Prefix.MAY_BE_TORN, false);
 
         if (isOneBit) {
-            assertThrows(LogOpenException.class, () -> open(config, hints));
+            var refusal = assertThrows(LogOpenException.class, () -> open(config, hints));
+            var end = assertInstanceOf(LogOpenFailure.CorruptMiddle.class, refusal.failure())
+                    .syncedEnd();
             try (var source = written(FaultyStorage.ofOneThread(2));
-                    var closed = open(config)) {
+                    var closed = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, config, end)
+                            .orElseThrow()) {
                 repair(closed.repair(), source);
             }
         }

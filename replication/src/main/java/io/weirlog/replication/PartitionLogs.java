@@ -194,7 +194,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 retry(host, reason, e, OPEN_AGAIN_MILLIS, () -> openNow(directory, host));
             } else if (DamagedLogException.isCauseOf(e)) {
                 LOG.error("{} is offline until it is repaired (L3)", host.name(), e);
-                repair(directory, host, DamagedLogException.suspectOf(e), 0);
+                repair(directory, host, DamagedLogException.suspectOf(e), Offset.ZERO, 0);
             } else {
                 failures.cannotOpen(directory, e);
                 retryAfterError(host, e, retries, () -> openNow(directory, host, retries + 1));
@@ -292,7 +292,12 @@ final class PartitionLogs implements PartitionHost.Disk {
             case LogOpenFailure.CorruptMiddle corrupt -> {
                 LOG.error("{} is offline until it is repaired (L3)", host.name(), refusal);
                 var validEnd = corrupt.validEnd().value();
-                repair(directory, host, OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1), 0);
+                repair(
+                        directory,
+                        host,
+                        OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1),
+                        corrupt.syncedEnd(),
+                        0);
             }
             case LogOpenFailure.DamagedEnd end -> {
                 LOG.error("{} is out of service while another replica may have more: {}", host.name(), end.message());
@@ -313,11 +318,11 @@ final class PartitionLogs implements PartitionHost.Disk {
         recovering.execute(() -> {
             cleaner.remove(log);
             disposal.close(log);
-            repair(log.directory(), host, suspect, 0);
+            repair(log.directory(), host, suspect, Offset.ZERO, 0);
         });
     }
 
-    private void repair(Path directory, PartitionHost host, OffsetRange suspect, int retries) {
+    private void repair(Path directory, PartitionHost host, OffsetRange suspect, Offset writtenEnd, int retries) {
         Runnable replace = () -> {
             if (!closing) {
                 turns.hold(host);
@@ -328,10 +333,10 @@ final class PartitionLogs implements PartitionHost.Disk {
         var identity = new PartitionIdentity(assignment.topic(), assignment.id());
         Optional<RepairManager.Closed> damaged;
         try {
-            damaged = DamagedLog.open(storage, directory, identity, assignment.logConfig())
+            damaged = DamagedLog.open(storage, directory, identity, assignment.logConfig(), writtenEnd)
                     .map(log -> new RepairManager.Closed(log, () -> openLater(directory, host), replace));
         } catch (IOException e) {
-            retryAfterError(host, e, retries, () -> repair(directory, host, suspect, retries + 1));
+            retryAfterError(host, e, retries, () -> repair(directory, host, suspect, writtenEnd, retries + 1));
             return;
         }
         inOwnersThread(

@@ -190,6 +190,7 @@ class RepairTest extends DamagedReplicas {
 
         awaitSameLogs(ALL, END);
         assertTrue(requests.get() > 0, "it asks before it cuts");
+        assertTrue(Files.exists(folder.resolve(THREE + "/cut.stray")));
         assertFalse(Files.exists(folder.resolve(THREE + "/orders-0.stray")));
     }
 

@@ -90,7 +90,7 @@ final class TestController implements IsrController {
     synchronized void restartWith(List<BrokerId> inSync) {
         var before = current.metadata();
         current = assignment(
-                Optional.of(inSync.getFirst()),
+                inSync.stream().findFirst(),
                 new PartitionMetadata(
                         before.leaderEpoch().next(),
                         before.partitionEpoch() + 1,

@@ -3,6 +3,7 @@ package io.weirlog.replication.directory;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
+import io.weirlog.log.DamagedLog;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.log.storage.Storage;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -45,6 +47,12 @@ public final class KeptTails {
 
     public record Tail(Path directory, Risk risk, TopicId topicId, long startOffset, long endOffset) {}
 
+    private record Source(Path directory, Optional<LeaderEpoch> latestEpoch, Offset end, Copier copier) {}
+
+    private interface Copier {
+        void copyTail(Offset from, Path directory) throws IOException;
+    }
+
     private final Storage storage;
     private final Map<Path, List<Tail>> found = new ConcurrentSkipListMap<>();
 
@@ -54,8 +62,17 @@ public final class KeptTails {
 
     /// Copies the log's records from an offset on. The copy is durable on return.
     public void keep(TopicId topicId, PartitionLog log, Offset from, Risk risk) throws IOException {
+        keep(topicId, new Source(log.directory(), log.latestEpoch(), log.logEndOffset(), log::copyTail), from, risk);
+    }
+
+    /// Does the same for a log that cannot be opened.
+    public void keep(TopicId topicId, DamagedLog log, Offset from, Risk risk) throws IOException {
+        keep(topicId, new Source(log.repair().directory(), log.latestEpoch(), log.end(), log::copyTail), from, risk);
+    }
+
+    private void keep(TopicId topicId, Source log, Offset from, Risk risk) throws IOException {
         var root = StorageFailures.folderOf(log.directory());
-        var end = log.logEndOffset();
+        var end = log.end();
         var parent = root.resolve(FOLDER)
                 .resolve(risk.name().toLowerCase(Locale.ROOT) + "_" + topicId.value() + "_"
                         + log.latestEpoch().map(LeaderEpoch::value).orElse(0) + "_" + from.value() + "_" + end.value());
@@ -79,10 +96,10 @@ public final class KeptTails {
                 target);
     }
 
-    private void copy(PartitionLog log, Offset from, Path parent, Path target) throws IOException {
+    private void copy(Source log, Offset from, Path parent, Path target) throws IOException {
         var unfinished = DeletedDirectory.of(log.directory());
         try {
-            log.copyTail(from, unfinished);
+            log.copier().copyTail(from, unfinished);
             storage.createDirectories(parent);
             storage.rename(unfinished, target);
         } catch (IOException e) {

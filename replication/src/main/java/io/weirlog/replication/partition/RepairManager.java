@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 ///          or rewriting keeps meeting other damage
 /// closed   no damage is left                                  opened again, once it has left or is the last complete
 ///          none was found, twice within a minute              replaced by an empty log, once it has left
-///          the leader does not reach the damaged offset       cut there, once it has left
+///          the leader does not reach the damaged offset       copied aside and cut there, once it has left
+///          nobody has an offset that may be torn              the same, if DamagedCut allows it
 ///          the leader has deleted that offset                 deleted here too, once it has left
 ///          another replica has deleted it                     deleted here too, if this is the last complete one
 ///          it is archived, and the store has it               deleted here, once it has left or is the last complete
@@ -341,13 +342,16 @@ public final class RepairManager {
             deleteBefore(damaged, result.deletedEnd().get());
         } else if (hasLeft && refusal.isPresent()) {
             switch (refusal.get().answer()) {
-                case RepairAnswer.Absent() -> cut(damaged, refusal.get().at());
+                case RepairAnswer.Absent() -> keepAndCut(damaged, refusal.get().at());
                 case RepairAnswer.Deleted _ -> result.deletedEnd().ifPresent(end -> deleteBefore(damaged, end));
                 case RepairAnswer.Declined() -> resume(damaged, damaged.replace());
                 case RepairAnswer.Batches _, RepairAnswer.Damaged _, RepairAnswer.Unavailable() -> {}
             }
         } else if (isLastComplete && result.unanswered().isEmpty()) {
-            result.deletedEnd().ifPresent(end -> deleteBefore(damaged, end));
+            var torn = DamagedCut.tornFrom(host.assignment(), services.self(), damaged.log(), result.lost());
+            result.deletedEnd()
+                    .ifPresentOrElse(
+                            end -> deleteBefore(damaged, end), () -> torn.ifPresent(from -> keepAndCut(damaged, from)));
         } else if (stalledRounds >= STALLED_ROUNDS_MIN && Integer.bitCount(stalledRounds) == 1) {
             // The check may read the whole log, so the distance between two checks doubles.
             replaceIfLeaderHasCopy(damaged);
@@ -377,8 +381,21 @@ public final class RepairManager {
         new LeaderCopyCheck(host, services, files, leader.get(), committed, checked).checkFrom(Offset.ZERO);
     }
 
+    private void keepAndCut(Closed damaged, Offset from) {
+        var asked = host.assignment().leaderEpoch();
+        isRunning = true;
+        new DamagedCut(host, services, damaged.log(), from).keepAside(mayCut -> {
+            isRunning = false;
+            if (mayCut
+                    && damaged.equals(closed)
+                    && asked.equals(host.assignment().leaderEpoch())) {
+                cut(damaged, from);
+            }
+        });
+    }
+
     private void cut(Closed damaged, Offset end) {
-        LOG.warn("{} discards its log from offset {} on, which its leader does not have", host.name(), end);
+        LOG.warn("{} discards its log from offset {} on, which no other replica has", host.name(), end);
         try {
             damaged.log().closeAndGiveUp(end);
             diskFailures.logCut(end);

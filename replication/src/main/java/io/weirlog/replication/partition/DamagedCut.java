@@ -1,0 +1,64 @@
+package io.weirlog.replication.partition;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.Offset;
+import io.weirlog.log.DamagedLog;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.UnreadableLogException;
+import io.weirlog.replication.directory.KeptTails;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Prepares the cut of a closed log at damage that no replica can repair. The batches behind the damage may be sound
+/// and acknowledged, so they are copied aside first (R13).
+record DamagedCut(PartitionContext host, HostServices services, DamagedLog log, Offset from) {
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedCut.class);
+
+    /// Returns the offset at which the log is cut like a torn write, which can look like a wrong bit.
+    ///
+    /// A power failure leaves no complete replica, and the election then waits for this log. A complete replica may
+    /// not have lost its power, so it gives up only damage that no committed batch follows.
+    ///
+    /// @param lost the offsets that all other replicas lack, ascending
+    static Optional<Offset> tornFrom(
+            PartitionAssignment assignment, BrokerId self, DamagedLog log, List<OffsetRange> lost) {
+        return lost.stream()
+                .findFirst()
+                .filter(range -> !assignment.isComplete(self) || !range.to().isBefore(log.end()))
+                .map(OffsetRange::from)
+                .filter(log::mayBeTornAt)
+                .filter(end -> new ShortLog(log.repair().directory(), Optional.of(end), Optional.of(log.end()))
+                        .mayServe(assignment, self));
+    }
+
+    /// @param ended learns on the owner's thread whether the log may be cut
+    void keepAside(Consumer<Boolean> ended) {
+        try {
+            host.runOnDisk(log.repair().directory(), () -> {
+                var mayCut = copy();
+                host.later(() -> ended.accept(mayCut));
+            });
+        } catch (RejectedExecutionException e) {
+            ended.accept(false);
+        }
+    }
+
+    private boolean copy() {
+        try {
+            if (!services.room().mayWrite(log.repair().directory(), log.bytesFrom(from))) {
+                throw new IOException("the disk has too little room");
+            }
+            services.tails().keep(host.assignment().id().topicId(), log, from, KeptTails.Risk.UNSURE);
+            return true;
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("{}: its records from offset {} on cannot be kept aside: {}", host.name(), from, e.toString());
+            // The damage itself may be a sector that no later attempt can read either.
+            return e instanceof UnreadableLogException;
+        }
+    }
+}
