@@ -37,6 +37,9 @@ final class RepairPatch implements AutoCloseable {
     private long next;
 
     private long sizeBytes;
+    /// The size of the patch before the first batch of the current range.
+    private long rangeStartBytes;
+
     private Storage.@Nullable WritableFile file;
 
     /// @param holes of one segment, ascending
@@ -153,11 +156,43 @@ final class RepairPatch implements AutoCloseable {
         } catch (MalformedBatchException e) {
             return false;
         }
+        rangeStartBytes = sizeBytes - suppliedBytes();
         for (var batch : batches) {
             write(batch);
         }
         next = end.value();
         return true;
+    }
+
+    private long suppliedBytes() {
+        return next > current().orElseThrow().from().value() ? sizeBytes - rangeStartBytes : 0;
+    }
+
+    /// See [SegmentRepair#acceptUnfiltered].
+    boolean acceptUnfiltered(RepairAnswer.Batches answer) throws IOException {
+        var hole = current().orElseThrow();
+        // The segment gets its own bytes back, so the deletes that the supplier has dropped do not matter.
+        return scope == RepairScope.HOLES
+                && answer.next().equals(hole.to())
+                && hasBytes(hole, suppliedBytes() + answer.bytes().remaining())
+                && accept(new RepairAnswer.Batches(answer.bytes(), answer.next(), new Offset(ownDeletesEnd)));
+    }
+
+    private boolean hasBytes(OffsetRange hole, long expectedBytes) throws IOException {
+        var index = view.segmentIndexOf(hole.from().value());
+        if (!view.segment(index).retain()) {
+            return false;
+        }
+        try {
+            var cursor = new SalvageCursor(context, view, index, false);
+            var bytes = 0L;
+            while (cursor.nextOffset() < hole.to().value() && cursor.next()) {
+                bytes += cursor.nextOffset() > hole.from().value() ? cursor.sizeBytes() : 0;
+            }
+            return bytes == expectedBytes;
+        } finally {
+            view.segment(index).release();
+        }
     }
 
     private void widen(RepairScope needed, long otherEnd) {

@@ -48,6 +48,13 @@ public final class SegmentRepair implements AutoCloseable {
         return patch.accept(answer);
     }
 
+    /// Takes the wanted batches from a replica that cannot tell which of them were aborted. They must fill the hole to
+    /// the byte: compaction has then removed none of them here, so this log still knows their transactions (P3).
+    public boolean acceptUnfiltered(RepairAnswer.Batches answer) throws IOException {
+        state.checkOpen();
+        return patch.acceptUnfiltered(answer);
+    }
+
     /// False if the answer cannot be joined with earlier ones, because its log has dropped other deletes.
     public boolean suits(RepairAnswer.Batches answer) {
         return patch.suits(answer);

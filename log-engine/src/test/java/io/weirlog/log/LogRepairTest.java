@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -116,6 +117,30 @@ class LogRepairTest {
                     assertEquals(source.logEndOffset(), reopened.logEndOffset());
                     assertArrayEquals(sound.content(FIRST), recovered.content(FIRST), "step " + step);
                 }
+            }
+        }
+    }
+
+    /// Compaction has left a smaller batch where it has removed aborted records.
+    @Test
+    void unfilteredBatchesMustHaveTheSizeOfTheHole() throws IOException {
+        var disk = FaultyStorage.ofOneThread(1);
+        try (var log = written(disk);
+                var same = written(FaultyStorage.ofOneThread(2));
+                var larger = CrashRun.open(FaultyStorage.ofOneThread(3), CONFIG)) {
+            larger.beginEpoch(TestLogs.EPOCH);
+            larger.append(List.of(TestLogs.batch(2, 9)), TestLogs.EPOCH, TestLogs.NOW);
+            disk.flipBit(FIRST, (long) BatchFormat.CRC_AT * Byte.SIZE);
+            finish(log.repair().verify(EVERYTHING));
+            var mark = log.repair().damaged().getFirst();
+            log.repair().prepare(mark);
+
+            try (var segment = log.repair().begin(mark, log.logEndOffset()).orElseThrow()) {
+                var wanted = segment.wanted().orElseThrow();
+                assertFalse(segment.acceptUnfiltered(
+                        (RepairAnswer.Batches) larger.repair().read(wanted, 1)));
+                assertTrue(segment.acceptUnfiltered(
+                        (RepairAnswer.Batches) same.repair().read(wanted, 1)));
             }
         }
     }

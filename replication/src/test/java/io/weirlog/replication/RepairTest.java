@@ -295,6 +295,24 @@ class RepairTest extends DamagedReplicas {
         assertEquals(0, controller().current().metadata().partitionEpoch());
     }
 
+    /// A supplier declines while a transaction is open in its log, and is unavailable while its log is closed.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void aCompactedLogIsRepairedFromReplicasThatCannotLeaveAbortedRecordsOut(boolean declines) throws Exception {
+        write(LogConfig.builder().compacted(true).build());
+        batchBytes = segment(ONE).length / (END / 2);
+        var sound = transport(ONE).repairs;
+        RepairAnswer refusal = declines ? new RepairAnswer.Declined() : new RepairAnswer.Unavailable();
+        transport(ONE).repairs = (replica, request) -> request.mayBeCleaned() ? refusal : sound.apply(replica, request);
+        flip(ONE, OLD, 1, batchBytes - 5);
+
+        report(ONE, OLD);
+
+        awaitRepaired(ONE, 1);
+        assertEquals(batchBytes, broker(ONE).replicationStats().repairBytes());
+    }
+
     /// `-Dweirlog.repair.mebibytes=2048` scales it.
     @Test
     @Tag("long")

@@ -182,8 +182,30 @@ final class RepairRound {
         } else {
             var _ = services.transport()
                     .fetch(source.get(), assignment.id(), wanted.get())
-                    .thenAccept(answer -> onDisk(() -> take(source.get(), answer)));
+                    .thenAccept(answer -> onDisk(() -> takeOrAskAgain(source.get(), wanted.get(), answer)));
         }
+    }
+
+    /// A supplier cannot leave aborted records out while their transaction is open there, or while its log is closed.
+    /// Both may last until this log is repaired.
+    private void takeOrAskAgain(BrokerId source, RepairRequest wanted, RepairAnswer answer) throws IOException {
+        var mayLackOutcome = answer instanceof RepairAnswer.Declined
+                || (answer instanceof RepairAnswer.Unavailable && options.attempt() >= REWRITES_MAX);
+        if (!wanted.mayBeCleaned() || !mayLackOutcome) {
+            take(source, answer);
+            return;
+        }
+        var _ = services.transport()
+                .fetch(source, assignment.id(), new RepairRequest(wanted.range(), wanted.epoch(), false))
+                .thenAccept(second -> onDisk(() -> {
+                    if (second instanceof RepairAnswer.Batches batches
+                            && segment().acceptUnfiltered(counted(batches))) {
+                        sources.answered(source, batches);
+                        fetch();
+                    } else {
+                        take(source, answer);
+                    }
+                }));
     }
 
     /// Deleting archived batches instead would lose no record, but a recovery finds their producers in them (P2).
@@ -271,10 +293,14 @@ final class RepairRound {
     }
 
     private boolean accept(RepairAnswer.Batches batches) throws IOException {
+        return segment().accept(counted(batches));
+    }
+
+    private RepairAnswer.Batches counted(RepairAnswer.Batches batches) throws IOException {
         requireRoom(batches.bytes().remaining());
         services.stats().fetchedForRepair(batches.bytes().remaining());
         fetchedBytes += batches.bytes().remaining();
-        return segment().accept(batches);
+        return batches;
     }
 
     /// The walk goes on behind lost offsets even without consent, so that all of them can be named.
