@@ -172,13 +172,16 @@ final class FlippedBatches {
         return canHeal(mayLead, copies);
     }
 
-    /// An incomplete replica leads if the complete ones crash before they begin a later epoch (ADR 38).
+    /// An incomplete replica leads if the complete ones crash before they begin a later epoch, and its damage is not
+    /// known yet (ADR 38). One such replica suffices, because the others may leave the complete set.
     private boolean mayWinComparison(FlippedBatch flip) {
         return cluster.metadata.latest().has(Feature.ELECTIONS_COMPARE_LOGS)
                 && flip.replica().others().stream()
                         .filter(SimReplica::isComplete)
-                        .flatMap(other -> other.log().flatMap(PartitionLog::latestEpoch).stream())
-                        .noneMatch(epoch -> epoch.value() > flip.batch().leaderEpoch());
+                        .anyMatch(other -> other.log()
+                                .flatMap(PartitionLog::latestEpoch)
+                                .filter(epoch -> epoch.value() > flip.batch().leaderEpoch())
+                                .isEmpty());
     }
 
     /// A batch that no possible leader has will be truncated, so it needs no good copy. Any other may be committed.
