@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AlterReassignmentsRequest;
+import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeReplicasRequest;
 import io.weirlog.v1.DescribeTopicRequest;
@@ -19,7 +20,9 @@ import io.weirlog.v1.Partition;
 import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.PartitionRef;
 import io.weirlog.v1.Replicas;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class ReassignmentTest {
@@ -114,6 +119,41 @@ class ReassignmentTest {
             assertEquals(
                     ErrorReason.ERROR_REASON_UNKNOWN_TOPIC,
                     move(cluster, "none", false, 1).getProblem().getReason());
+        }
+    }
+
+    /// The test damages either the staying replica alone, or both.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @Tag("long")
+    void aReplicaStaysWhileItMayHaveTheLastGoodCopy(int damaged) throws Exception {
+        try (var cluster = new TestCluster(folder, 3, 1)) {
+            cluster.start(1, 2, 3);
+            create(cluster, "orders", 1, 2);
+            append(cluster, "orders", "first");
+            await(() -> replicas(cluster, 2, "orders").stream().anyMatch(replica -> replica.getLogEndOffset() > 0));
+            cluster.stop(2);
+            for (var id = 1; id <= damaged; id++) {
+                var segment = cluster.config(id).dataDir().resolve("partitions/orders-0/00000000000000000000.log");
+                var bytes = Files.readAllBytes(segment);
+                bytes[bytes.length - 2] ^= 1;
+                Files.write(segment, bytes, StandardOpenOption.WRITE);
+            }
+            assertTrue(cluster.node(1).fetch("orders", 0, 0).hasProblem());
+            await(() -> cluster.node(1)
+                    .cluster()
+                    .checkHealth(CheckHealthRequest.getDefaultInstance())
+                    .toString()
+                    .contains("offsets 0 to 0"));
+
+            assertEquals(
+                    ErrorReason.ERROR_REASON_WOULD_LOSE_RECORDS,
+                    move(cluster, "orders", true, 1).getProblem().getReason());
+
+            cluster.start(2);
+            await(() -> !move(cluster, "orders", true, 1).hasProblem());
+            assertEquals(List.of(1), describe(cluster, "orders").getReplicasList());
+            assertEquals(damaged == 2, cluster.node(1).fetch("orders", 0, 0).hasProblem());
         }
     }
 

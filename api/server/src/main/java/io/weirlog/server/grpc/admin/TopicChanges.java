@@ -37,6 +37,7 @@ import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.Replicas;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -201,11 +202,24 @@ final class TopicChanges {
                     partition(move.getTopic(), move.getPartition()),
                     move.hasTarget() ? Optional.of(brokers(move.getTarget())) : Optional.empty()));
         }
-        var command = new MetadataCommand.AlterReassignments(requestId, moves, request.getOnlySettled());
+        var call = Context.current().fixedContextExecutor(Runnable::run);
+        return LastGoodCopies.refusals(topics.image(), moves, reports)
+                .thenComposeAsync(refusals -> reassign(requestId, request, moves, refusals), call);
+    }
+
+    private CompletableFuture<AlterReassignmentsResponse> reassign(
+            RequestId requestId,
+            AlterReassignmentsRequest request,
+            List<ReplicaMove> moves,
+            Map<ReplicaMove, ItemResult> refusals) {
+        var allowed = moves.stream().filter(move -> !refusals.containsKey(move)).toList();
+        var command = new MetadataCommand.AlterReassignments(requestId, allowed, request.getOnlySettled());
         return requests.propose(command, MetadataReply.Batch.class, "", batch -> {
             var answer = AlterReassignmentsResponse.newBuilder().setMetadataIndex(batch.index());
+            var decided = batch.results().iterator();
             for (int i = 0; i < moves.size(); i++) {
-                answer.addResults(result(batch.results().get(i), request.getMoves(i)));
+                var refusal = refusals.get(moves.get(i));
+                answer.addResults(result(refusal != null ? refusal : decided.next(), request.getMoves(i)));
             }
             return answer.build();
         });
