@@ -155,7 +155,9 @@ class QueueCommandsTest extends QueueNode {
         queues.put(Collections.nCopies(
                 9, ProducerRecord.of("hot", "key", "job").at(Instant.now().minusSeconds(600))));
         assertEquals(1, queues.take("hot", 9, WAIT).size());
-        assertEquals(List.of("QUEUE_FULL", "QUEUE_KEY_BLOCKED", "QUEUE_BEHIND"), findings("hot"));
+        assertEquals(List.of("QUEUE_KEY_BLOCKED", "QUEUE_BEHIND"), findings("hot"));
+        done("queue alter hot --max-open-jobs 1");
+        assertEquals("QUEUE_FULL", findings("hot").getFirst());
     }
 
     private List<String> findings(String queue) {

@@ -83,9 +83,10 @@ final class Administration {
         if (after.needsControls() && !queue.hasControls()) {
             return Upgrade.NOT_YET;
         }
-        if (after.ordered() != before.ordered() && queue.slots().records() > 0) {
-            return RequestChecks.invalid("the order by key can change only while no job is open, and %d are"
-                    .formatted(queue.slots().records()));
+        long open = queue.slots().records() + queue.pages().jobs();
+        if (after.ordered() != before.ordered() && open > 0) {
+            return RequestChecks.invalid(
+                    "the order by key can change only while no job is open, and %d are".formatted(open));
         }
         var added = new ArrayList<>(Subscriptions.topicsOf(after));
         added.removeAll(Set.copyOf(Subscriptions.topicsOf(before)));
@@ -134,7 +135,7 @@ final class Administration {
                     .formatted(queue.name(), unknown.get().partition(), Descriptions.topicOf(unknown.get(), topics)));
         }
         queue.store(queue.meta().remembering(seek.request(), 0), changes);
-        var voided = new ArrayList<OpenSlot>();
+        var voided = new ArrayList<Source>();
         for (var source : queue.sources()) {
             var start = Optional.ofNullable(seek.starts().get(source.partition()))
                     .or(() -> seek.others().filter(_ -> !source.ofDeadTopic()));
@@ -152,10 +153,13 @@ final class Administration {
                 }
                 source.store(source.books().sought(moved, seek.restores()), changes);
                 queue.feed().restart(source, changes);
-                voided.addAll(source.slots());
+                voided.add(source);
             }
         }
-        queue.slots().freeVoid(voided, changes);
+        for (var source : voided) {
+            queue.slots().freeVoid(source.slots(), changes);
+            queue.pages().removeVoid(source, 0, changes);
+        }
         return Descriptions.describe(queue, topics);
     }
 
@@ -174,6 +178,7 @@ final class Administration {
         }
         changes.put(new QueueRecord.QueueRemoved(queue.name()));
         List.copyOf(queue.sources()).forEach(source -> queue.remove(source, changes));
+        queue.growths().advance(changes);
         queue.takes().refuseAll(notFound(queue.name()), changes);
         queue.kicks().refuseAll(notFound(queue.name()), changes);
         queue.memory().release();

@@ -132,8 +132,9 @@ final class Books {
 
     private long openFrom(long offset) {
         return source.slots(offset, Long.MAX_VALUE).stream()
-                .mapToLong(open -> open.end() - Math.max(offset, open.start()))
-                .sum();
+                        .mapToLong(open -> open.end() - Math.max(offset, open.start()))
+                        .sum()
+                + source.pages().jobsBetween(offset, Long.MAX_VALUE);
     }
 
     /// Returns the final totals of a partition that leaves the queue.

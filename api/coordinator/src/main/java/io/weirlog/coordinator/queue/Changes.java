@@ -47,10 +47,14 @@ final class Changes {
             case QueueRecord.CursorChanged(var queue, var partition, var _) ->
                 new QueueRecord.CursorRemoved(queue, partition);
             case QueueRecord.SlotChanged(var queue, var slot) -> new QueueRecord.SlotFreed(queue, slot.number());
+            case QueueRecord.PageChanged(var queue, var page) -> new QueueRecord.PageFreed(queue, page.number());
+            case QueueRecord.GrowthChanged(var queue, var topic, var _) -> new QueueRecord.GrowthEnded(queue, topic);
             case QueueRecord.TransactionEnded(var producerId, var _) -> new QueueRecord.EndForgotten(producerId);
             case QueueRecord.QueueRemoved _,
                     QueueRecord.CursorRemoved _,
                     QueueRecord.SlotFreed _,
+                    QueueRecord.PageFreed _,
+                    QueueRecord.GrowthEnded _,
                     QueueRecord.EndForgotten _ -> record;
         };
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A queue's stored position in one partition. Each record before it is in a [Slot] or finished.
+/// A queue's stored position in one partition. Each record before it is in a [Slot], in a [Page] or finished.
 ///
 /// Leases and generations take their numbers from one counter of the queue. Each new number is stored in the cursor
 /// that

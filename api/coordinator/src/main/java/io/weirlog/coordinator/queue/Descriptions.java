@@ -57,9 +57,9 @@ final class Descriptions {
         var missing = Subscriptions.topicsOf(meta.settings()).stream()
                 .filter(name -> topics.topic(name).isEmpty())
                 .toList();
-        var limit = backlog.open() >= meta.settings().openMax()
-                ? QueueDescription.Limit.OPEN_RECORDS
-                : QueueDescription.Limit.MEMORY;
+        var limit = queue.fairness()
+                .limit()
+                .or(() -> Optional.of(QueueDescription.Limit.MEMORY).filter(_ -> queue.postponesPartitions()));
         return new QueueDescription(
                 queue.name(),
                 meta.user(),
@@ -71,7 +71,7 @@ final class Descriptions {
                 meta.letters(),
                 queue.takes().waiting(),
                 queue.memory().bytes(),
-                queue.room() == 0 || queue.postponesPartitions() ? Optional.of(limit) : Optional.empty(),
+                limit,
                 holders,
                 hotKey,
                 queue.obstacles().present());
@@ -81,7 +81,7 @@ final class Descriptions {
         var ahead = source.lookahead();
         var from = source.cursor().unresolved().orElse(new Start.At(new Offset(source.offset())));
         var cursor = from instanceof Start.At(var offset) ? Optional.of(offset) : Optional.<Offset>empty();
-        var firstOpen = source.firstOpen().map(OpenSlot::span);
+        var firstOpen = source.firstOpen();
         var oldest = firstOpen.or(
                 () -> ahead.isEmpty() || source.ofDeadTopic() ? Optional.empty() : Optional.of(ahead.first(source)));
         return new QueueDescription.Partition(
@@ -113,8 +113,9 @@ final class Descriptions {
     }
 
     private static Optional<QueueDescription.HotKey> hotKey(WorkQueue queue, Topics topics) {
-        Slot.Span hottest = null;
-        long blockedMax = 0;
+        var parked = queue.pages().keys().longest();
+        Slot.Span hottest = parked.map(KeyLines.Line::head).orElse(null);
+        long blockedMax = parked.map(KeyLines.Line::blocked).orElse(0L);
         for (var source : queue.sources()) {
             Slot.Span head = null;
             long blocked = 0;

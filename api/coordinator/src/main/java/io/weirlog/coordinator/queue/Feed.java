@@ -196,6 +196,7 @@ final class Feed {
                     changes);
             source.store(source.cursor().at(Position.at(logStart)), changes);
         }
+        queue.parking().finish(source, 0, logStart, Totals.Kind.GONE_BY_RETENTION, changes);
         for (var open : source.slots(0, logStart)) {
             if (!open.slot().isHeld()) {
                 queue.settling()
@@ -233,10 +234,12 @@ final class Feed {
         for (var open : source.slots(position.offset(), Long.MAX_VALUE)) {
             lost.add(queue.slots().carve(open, position.offset(), Long.MAX_VALUE, changes));
         }
-        long records = lost.stream().mapToLong(OpenSlot::count).sum();
+        long records = lost.stream().mapToLong(OpenSlot::count).sum()
+                + source.pages().jobsBetween(position.offset(), Long.MAX_VALUE);
         source.store(
                 source.cursor().at(position).counting(source.books().stored(Totals.Kind.GONE_BY_TRUNCATION), records),
                 changes);
         queue.slots().freeVoid(lost, changes);
+        queue.pages().removeVoid(source, position.offset(), changes);
     }
 }

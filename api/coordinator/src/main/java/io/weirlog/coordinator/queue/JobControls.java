@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /// Applies an operator's actions to a queue and to single jobs.
 ///
-/// A job that has no slot cannot be finished. Its drop is stored as a mark in the cursor, and takes effect when a take
+/// An unread job cannot be finished. Its drop is stored as a mark in the cursor, and takes effect when a take
 /// comes to the job.
 final class JobControls {
     /// The cursor is written with each lease, so its marks must stay few.
@@ -65,7 +65,7 @@ final class JobControls {
     }
 
     private static long wake(WorkQueue queue, Source source, long from, long to, Changes changes) {
-        long jobs = 0;
+        long jobs = queue.parking().wake(source, from, to, changes);
         for (var whole : source.slots(from, to)) {
             if (whole.slot().state() instanceof Slot.Waiting
                     && whole.slot().death().isEmpty()) {
@@ -79,6 +79,10 @@ final class JobControls {
     }
 
     private static QueueReply drop(WorkQueue queue, Source source, long offset, Changes changes) {
+        if (source.pages().contains(offset)) {
+            queue.parking().finish(source, offset, offset + 1, Totals.Kind.GONE_BY_OPERATOR, changes);
+            return new QueueReply.Controlled(1);
+        }
         var slots = source.slots(offset, offset + 1);
         if (slots.isEmpty()) {
             return dropUnopened(queue, source, offset, changes);
@@ -126,7 +130,7 @@ final class JobControls {
     private static boolean mayBeUnfinished(Source source, long offset) {
         var ahead = source.lookahead();
         return offset < source.offset()
-                ? !source.slots(offset, offset + 1).isEmpty()
+                ? !source.slots(offset, offset + 1).isEmpty() || source.pages().contains(offset)
                 : ahead.unreadBefore(source.offset(), offset + 1) > ahead.unreadBefore(source.offset(), offset);
     }
 

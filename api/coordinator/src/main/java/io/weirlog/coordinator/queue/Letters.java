@@ -112,7 +112,7 @@ final class Letters {
         queue.kicks().recount(changes);
         if (exists) {
             source.store(source.cursor().with(KickRange.NONE), changes);
-            long offset = source.firstOpen().map(OpenSlot::start).orElse(source.offset());
+            long offset = source.firstOpen().map(Slot.Span::start).orElse(source.offset());
             if (source.cursor().unresolved().orElse(new Start.At(new Offset(offset))) instanceof Start.At(var start)) {
                 var meta = queue.meta();
                 queue.store(meta.with(meta.letterState().remembering(source.partition(), start.value())), changes);

@@ -4,6 +4,7 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 
 /// The offered records after a partition's cursor, and the state of the demand for more. Kept in memory only.
@@ -29,6 +30,7 @@ final class Lookahead {
     private long compactedAfter;
 
     private long next;
+    private long firstEnd;
     private Optional<LeaderEpoch> lastEpoch = Optional.empty();
     private Optional<Offset> end = Optional.empty();
     private Optional<Demand> inFlight = Optional.empty();
@@ -66,6 +68,11 @@ final class Lookahead {
     /// The high watermark of the latest offer.
     Optional<Offset> end() {
         return end;
+    }
+
+    /// The high watermark of the first offer since the last [#reset].
+    long firstEnd() {
+        return firstEnd;
     }
 
     /// The known records from `offset` to the end of the log.
@@ -175,6 +182,7 @@ final class Lookahead {
             fittingRecords = whole ? Math.min(Integer.MAX_VALUE, 2 * fittingRecords) : records;
         }
         lowRecords = Math.min(recordsTarget, fittingRecords) / 2;
+        firstEnd = end.isEmpty() ? offer.end().value() : firstEnd;
         end = Optional.of(offer.end());
         // An offer without progress before the end means an open transaction, which may last long.
         expected = next < offer.end().value()
@@ -224,6 +232,12 @@ final class Lookahead {
                 Math.max(1, Math.ceilDiv(run.bytes(), run.count())),
                 run.timestampMillis(),
                 hasKeys ? run.keyHashes().get(consumed) : Offer.Run.NO_KEY);
+    }
+
+    /// The key hashes of the first run's unused records. There must be a run with keys.
+    List<Long> firstKeys() {
+        var keys = runs.getFirst().keyHashes();
+        return keys.subList(consumed, keys.size());
     }
 
     void dropBefore(long offset) {

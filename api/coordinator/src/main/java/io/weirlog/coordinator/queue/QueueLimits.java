@@ -26,4 +26,14 @@ public final class QueueLimits {
     public static final long RETRY_MILLIS_MAX = 7 * 24 * 3_600_000L;
 
     private QueueLimits() {}
+
+    /// A queue parks its waiting jobs when more than this many have slots.
+    public static int waitingSlotsMax() {
+        return 256;
+    }
+
+    /// A [Page] takes no more jobs beyond this size of its offsets, because each change writes all of them.
+    public static int pageBytesTarget() {
+        return 512;
+    }
 }

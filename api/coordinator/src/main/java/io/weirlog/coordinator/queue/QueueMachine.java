@@ -93,9 +93,11 @@ public final class QueueMachine {
         var records = new ArrayList<>(receipts.records().toList());
         queues.forEach((name, queue) -> {
             records.add(new QueueRecord.QueueChanged(name, queue.meta()));
+            queue.growths().records().forEach(records::add);
             for (var source : queue.sources()) {
                 records.add(new QueueRecord.CursorChanged(name, source.partition(), source.cursor()));
                 source.slots().forEach(open -> records.add(new QueueRecord.SlotChanged(name, open.slot())));
+                source.pages().all().forEach(parked -> records.add(new QueueRecord.PageChanged(name, parked.page())));
             }
         });
         return records;

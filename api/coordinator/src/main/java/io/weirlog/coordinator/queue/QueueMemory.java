@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.MemoryShares;
 import java.util.Collection;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Charges one queue's state to its creator, and says how far the state may grow.
@@ -9,9 +10,15 @@ import java.util.stream.Stream;
 /// A settlement must never fail for lack of memory, and it may split a range into single records. So each open record
 /// reserves a whole slot. Offers may fill half of the user's share, and open records seven eighths; the rest is left
 /// for reasons and new queues. Each queue has a minimum of both, so that another queue of its user cannot stop it.
+///
+/// From feature level 4 on, a queue's offers, pages and slots are each limited to a multiple of the memory that is
+/// still free. So the largest stops growing first, and leaves room for the other kinds and queues.
 final class QueueMemory {
     /// A leased slot with its own lease, its key and its entries in all indexes.
     static final int RECORD_BYTES = 768;
+
+    /// A page with its entries in all indexes, but without its offsets.
+    static final int PAGE_BYTES = 560;
 
     static final int RECORDS_MIN = 8;
     static final int LOOKAHEAD_BYTES_MIN = 1024;
@@ -19,17 +26,22 @@ final class QueueMemory {
     private static final int QUEUE_BYTES = 4096;
     private static final int SOURCE_BYTES = 1280;
     private static final int TEXT_BYTES = 96;
+    private static final int SLOT_BYTES_PER_FREE = 7;
+    private static final int PAGE_BYTES_PER_FREE = 2;
 
     static final int PARTITION_BYTES = SOURCE_BYTES + LOOKAHEAD_BYTES_MIN;
 
     private final MemoryShares shares;
     private final String user;
     private final Slots slots;
+    private final BooleanSupplier leavesRoom;
     private long fixedBytes;
+    private long pageBytes;
     private long lookaheadBytes;
     private long chargedBytes;
 
-    QueueMemory(MemoryShares shares, String user, Slots slots) {
+    QueueMemory(MemoryShares shares, String user, Slots slots, BooleanSupplier leavesRoom) {
+        this.leavesRoom = leavesRoom;
         this.shares = shares;
         this.user = user;
         this.slots = slots;
@@ -53,6 +65,16 @@ final class QueueMemory {
         return 2L * reason.length();
     }
 
+    static long pageBytes(Page page) {
+        return PAGE_BYTES
+                + page.offsets().sizeBytes()
+                + reasonBytes(page.first().death().map(Death::reason).orElse(""));
+    }
+
+    void pagesResized(long changeBytes) {
+        pageBytes += changeBytes;
+    }
+
     void configured(QueueSettings settings, int partitions) {
         fixedBytes = fixedBytes(settings, partitions);
     }
@@ -62,15 +84,29 @@ final class QueueMemory {
     }
 
     long bytes() {
-        return fixedBytes
-                + lookaheadBytes
-                + slots.reasonBytes()
-                + Math.max(0, slots.records() - RECORDS_MIN) * RECORD_BYTES;
+        return fixedBytes + lookaheadBytes + pageBytes + slotBytes();
+    }
+
+    private long slotBytes() {
+        return slots.reasonBytes() + Math.max(0, slots.records() - RECORDS_MIN) * RECORD_BYTES;
     }
 
     /// The number of records that may still be opened.
     long roomRecords() {
-        return Math.max(0, RECORDS_MIN - slots.records()) + roomBytes(7) / RECORD_BYTES;
+        long bytes = leavesRoom.getAsBoolean() ? growthBytes(slotBytes(), SLOT_BYTES_PER_FREE) : roomBytes(7);
+        return Math.max(0, RECORDS_MIN - slots.records()) + bytes / RECORD_BYTES;
+    }
+
+    long pageRoomBytes(Source source) {
+        return Math.min(
+                growthBytes(pageBytes, PAGE_BYTES_PER_FREE),
+                growthBytes(source.pages().bytes(), 1));
+    }
+
+    /// Returns by how much `heldBytes` may grow until they are `perFree` times the free memory.
+    private long growthBytes(long heldBytes, int perFree) {
+        long free = roomBytes(7);
+        return Math.max(0, free - (free + heldBytes) / (perFree + 1));
     }
 
     /// The number of partitions that may still be added.
@@ -79,7 +115,7 @@ final class QueueMemory {
     }
 
     long lookaheadRoomBytes() {
-        return roomBytes(4);
+        return leavesRoom.getAsBoolean() ? growthBytes(lookaheadBytes, 1) : roomBytes(4);
     }
 
     boolean admits(long moreBytes) {

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.LastTransaction;
 
@@ -17,6 +18,14 @@ public sealed interface QueueRecord {
     record SlotChanged(String queue, Slot slot) implements QueueRecord {}
 
     record SlotFreed(String queue, int number) implements QueueRecord {}
+
+    record PageChanged(String queue, Page page) implements QueueRecord {}
+
+    record PageFreed(String queue, int number) implements QueueRecord {}
+
+    record GrowthChanged(String queue, TopicId topic, Growth growth) implements QueueRecord {}
+
+    record GrowthEnded(String queue, TopicId topic) implements QueueRecord {}
 
     record TransactionEnded(long producerId, LastTransaction last) implements QueueRecord {}
 

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ final class Replay {
         private Optional<QueueMeta> meta = Optional.empty();
         private final Map<TopicPartition, Cursor> cursors = new TreeMap<>();
         private final Map<Integer, Slot> slots = new HashMap<>();
+        private final Map<Integer, Page> pages = new TreeMap<>();
+        private final Map<TopicId, Growth> growths = new TreeMap<>();
     }
 
     Replay(PendingReceipts receipts) {
@@ -41,6 +44,12 @@ final class Replay {
             case QueueRecord.SlotChanged(var name, var slot) ->
                 change(name, queue -> queue.slots.put(slot.number(), slot));
             case QueueRecord.SlotFreed(var name, var number) -> change(name, queue -> queue.slots.remove(number));
+            case QueueRecord.PageChanged(var name, var page) ->
+                change(name, queue -> queue.pages.put(page.number(), page));
+            case QueueRecord.PageFreed(var name, var number) -> change(name, queue -> queue.pages.remove(number));
+            case QueueRecord.GrowthChanged(var name, var topic, var growth) ->
+                change(name, queue -> queue.growths.put(topic, growth));
+            case QueueRecord.GrowthEnded(var name, var topic) -> change(name, queue -> queue.growths.remove(topic));
             case QueueRecord.TransactionEnded(var producerId, var last) -> receipts.remember(producerId, last);
             case QueueRecord.EndForgotten(var producerId) -> receipts.forget(producerId);
         }
@@ -49,7 +58,11 @@ final class Replay {
     private void change(String name, Consumer<Stored> change) {
         var queue = stored.computeIfAbsent(name, _ -> new Stored());
         change.accept(queue);
-        if (queue.meta.isEmpty() && queue.cursors.isEmpty() && queue.slots.isEmpty()) {
+        if (queue.meta.isEmpty()
+                && queue.cursors.isEmpty()
+                && queue.slots.isEmpty()
+                && queue.pages.isEmpty()
+                && queue.growths.isEmpty()) {
             stored.remove(name);
         }
     }
@@ -80,10 +93,37 @@ final class Replay {
                 }
                 changes.mayEndPart();
             }
+            for (var page : records.pages.values()) {
+                if (queue.isEmpty() || !restore(queue.get(), page, changes)) {
+                    changes.put(new QueueRecord.PageFreed(name, page.number()));
+                }
+                changes.mayEndPart();
+            }
+            records.growths.forEach((topic, growth) -> queue.ifPresentOrElse(
+                    found -> found.growths().restore(topic, growth),
+                    () -> changes.put(new QueueRecord.GrowthEnded(name, topic))));
             queue.ifPresent(queues::add);
         });
         stored.clear();
         return queues;
+    }
+
+    private static Optional<Source> sourceOf(WorkQueue queue, Slot.Span span) {
+        return queue.source(span.partition()).filter(source -> source.cursor().generation() == span.generation());
+    }
+
+    /// Returns false if the page is void. An interrupted truncation may have left jobs after the cursor in it.
+    private static boolean restore(WorkQueue queue, Page page, Changes changes) {
+        var source = sourceOf(queue, page.first().span());
+        if (source.isPresent()) {
+            long dueMillis = page.first().state() instanceof Slot.Waiting
+                    ? changes.nowMillis() + queue.rules().millisAfterLoad(page.first(), changes.wallMillis())
+                    : 0;
+            var parked = new Parked(page, source.get(), dueMillis);
+            queue.pages().restore(parked);
+            queue.pages().remove(parked, source.get().offset(), Long.MAX_VALUE, changes);
+        }
+        return source.isPresent();
     }
 
     /// Returns false if the slot is void.
@@ -92,8 +132,7 @@ final class Replay {
     /// They are cut to fit, because a failed load would stop all queues of the partition for good.
     private static boolean restore(WorkQueue queue, Slot slot, Changes changes) {
         var span = slot.span();
-        var found =
-                queue.source(span.partition()).filter(source -> source.cursor().generation() == span.generation());
+        var found = sourceOf(queue, span);
         if (found.isEmpty()) {
             return false;
         }

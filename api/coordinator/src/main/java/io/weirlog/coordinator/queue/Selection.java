@@ -1,19 +1,27 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.TopicId;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// Chooses and leases the records of one take.
 ///
-/// It visits the sources by priority. In each it takes the ready records first, and then opens offered ones.
+/// It visits the sources by priority. In each it takes the ready slots first, then parked jobs whose turn has come,
+/// and then opens offered ones.
 final class Selection {
     private final WorkQueue queue;
     private final QueueRequest.Take take;
     private final Slot.Lease lease;
     private final Changes changes;
     private final List<LeasedRange> ranges = new ArrayList<>();
+    /// The grown topics that wait for an offer.
+    private final Set<TopicId> stalled = new HashSet<>();
+
     private long jobsLeft;
     private long bytesLeft;
     private long room;
@@ -40,34 +48,41 @@ final class Selection {
 
     private List<LeasedRange> select() {
         var candidates = queue.candidates();
-        var partitions = take.wish().partitions();
-        var served = new ArrayList<Source>();
+
+        var served = new LinkedHashMap<Source, Long>();
         int priorityMin = Integer.MIN_VALUE;
         var source = candidates.isEmpty() ? null : candidates.first();
         for (; source != null && jobsLeft > 0 && source.priority() >= priorityMin; source = candidates.higher(source)) {
             var ahead = source.lookahead();
-            boolean wished = partitions.isEmpty() || partitions.get().contains(source.partition());
-            if (wished
-                    && Admission.admits(take.wish(), source)
-                    && !queue.takes().isPaused(source)) {
+            if (mayServe(source)) {
                 int before = ranges.size();
                 leaseReady(source);
+                leaseParked(source);
                 openOffered(source);
                 if (ranges.size() > before) {
-                    served.add(source);
+                    served.put(source, queue.serial());
                 }
-                if (ahead.isExpected() && roomIn(source) > 0) {
+                if (ahead.isExpected() && ahead.isEmpty() && roomIn(source) > 0) {
                     priorityMin = source.priority();
                 }
             }
             boolean mayOpen = (ahead.isExpected() || !ahead.isEmpty())
                     && (!source.ofDeadTopic() || queue.letters().room(source) > 0);
-            if (!mayOpen && source.firstReady().isEmpty()) {
+            if (!mayOpen
+                    && source.firstReady().isEmpty()
+                    && source.pages().firstReady().isEmpty()) {
                 candidates.remove(source);
             }
         }
-        served.forEach(each -> each.served(each.cursor().serial()));
+        served.forEach(Source::served);
         return ranges;
+    }
+
+    private boolean mayServe(Source source) {
+        var partitions = take.wish().partitions();
+        return (partitions.isEmpty() || partitions.get().contains(source.partition()))
+                && Admission.admits(take.wish(), source)
+                && !queue.takes().isPaused(source);
     }
 
     private void leaseReady(Source source) {
@@ -84,18 +99,53 @@ final class Selection {
         }
     }
 
-    private void openOffered(Source source) {
-        var ahead = source.lookahead();
-        while (jobsLeft > 0 && !ahead.isEmpty() && roomIn(source) > 0) {
-            var first = ahead.first(source);
-            if (source.hasKeyBefore(first)) {
-                open(source, first);
-                changes.mayEndPart();
-            } else {
-                gather(source, first).ifPresent(span -> grant(open(source, span)));
+    private void leaseParked(Source source) {
+        var pages = source.pages();
+        while (jobsLeft > 0 && pages.firstReady().isPresent() && slotRoomIn(source) > 0) {
+            var parked = pages.firstReady().orElseThrow();
+            long count = reserve(parked.first().span(), Math.min(parked.available(), slotRoomIn(source)), false);
+            if (count > 0) {
+                room -= count;
+                grant(queue.parking().reopen(parked, count, changes));
             }
-            queue.feed().consumed(source, changes);
         }
+    }
+
+    private void openOffered(Source source) {
+        var topic = source.partition().topicId();
+        while (jobsLeft > 0 && !source.lookahead().isEmpty() && roomIn(source) > 0 && !stalled.contains(topic)) {
+            var next = queue.growths().next(source);
+            if (next.isEmpty()) {
+                stalled.add(topic);
+            } else if (openFirst(next.get())) {
+                queue.feed().consumed(next.get(), changes);
+            } else {
+                return;
+            }
+        }
+    }
+
+    /// Leases or parks the source's first offered records. Returns false if there is no memory for that.
+    private boolean openFirst(Source source) {
+        var first = source.lookahead().first(source);
+        // After a growth, jobs that this take cannot get may have to be passed for the sake of later ones.
+        boolean serves = mayServe(source) && roomIn(source) > 0;
+        if (queue.hasControls() && (!serves || queue.pages().keys().blocks(first.keyHash(), source))) {
+            // A kick's end and the order after a growth are known only for the first run.
+            long jobsMax = source.ofDeadTopic() || queue.growths().concerns(source)
+                    ? Math.min(source.lookahead().firstKeys().size(), passable(source))
+                    : Long.MAX_VALUE;
+            boolean passed = new Deferral(queue, source, serves).run(jobsMax, changes);
+            room = queue.room();
+            return passed;
+        }
+        if (source.hasKeyBefore(first)) {
+            open(source, first);
+            changes.mayEndPart();
+        } else {
+            gather(source, first).ifPresent(span -> grant(open(source, span)));
+        }
+        return true;
     }
 
     /// Joins adjacent runs of one epoch, so that a take of many small batches needs one slot.
@@ -147,7 +197,16 @@ final class Selection {
     }
 
     private long roomIn(Source source) {
-        return source.ofDeadTopic() ? Math.min(room, queue.letters().room(source)) : room;
+        return Math.min(slotRoomIn(source), passable(source));
+    }
+
+    private long slotRoomIn(Source source) {
+        return queue.fairness().roomIn(source, room);
+    }
+
+    /// The number of consecutive jobs that the source's cursor may pass.
+    private long passable(Source source) {
+        return source.ofDeadTopic() ? queue.letters().room(source) : Long.MAX_VALUE;
     }
 
     private OpenSlot open(Source source, Slot.Span span) {

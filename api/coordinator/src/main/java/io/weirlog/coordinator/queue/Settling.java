@@ -212,9 +212,11 @@ final class Settling {
                 .orElse(Attempts.backoffMillis(
                         queue.settings(), slot.attempts(), open.lease().request(), changes.wallMillis()));
         var state = millis == 0 ? Slot.READY : new Slot.Waiting(changes.wallMillis() + millis, millis);
+        // A letter that cannot be written must not hold up the jobs with its key.
+        var span = open.lease().ofMover() && queue.hasControls() ? slot.span().keyed(Offer.Run.NO_KEY) : slot.span();
         release(
                 open,
-                slot.settled(state, slot.attempts()),
+                slot.with(slot.number(), span).settled(state, slot.attempts()),
                 new Death(Death.Cause.ATTEMPTS_EXHAUSTED, retry.reason()),
                 changes);
     }
@@ -229,7 +231,7 @@ final class Settling {
         }
     }
 
-    private boolean mustDie(Slot slot) {
+    boolean mustDie(Slot slot) {
         return slot.death().isPresent()
                 ? queue.settings().deadTopic().isEmpty()
                 : queue.rules().isExhausted(slot, queue.settings());
@@ -267,12 +269,15 @@ final class Settling {
     /// Applies a lowered limit of attempts, or the removal of the dead topic, to the records that nobody holds.
     void review(Changes changes) {
         for (var source : queue.sources()) {
-            for (var open : source.slots()) {
-                if (!open.slot().isHeld() && mustDie(open.slot())) {
-                    die(open, open.slot(), EXHAUSTED, changes);
-                    changes.mayEndPart();
-                }
-            }
+            source.slots().forEach(open -> review(open, changes));
+            queue.pages().review(source);
+        }
+    }
+
+    void review(OpenSlot open, Changes changes) {
+        if (!open.slot().isHeld() && mustDie(open.slot())) {
+            die(open, open.slot(), EXHAUSTED, changes);
+            changes.mayEndPart();
         }
     }
 }

@@ -58,6 +58,14 @@ public record Slot(
             return start + count;
         }
 
+        Span sized(int bytes) {
+            return new Span(partition, generation, start, count, epoch, bytes, timestampMillis, keyHash);
+        }
+
+        Span keyed(long hash) {
+            return new Span(partition, generation, start, count, epoch, bytesEach, timestampMillis, hash);
+        }
+
         Span part(long from, long to) {
             return new Span(partition, generation, from, (int) (to - from), epoch, bytesEach, timestampMillis, keyHash);
         }
@@ -116,6 +124,11 @@ public record Slot(
 
     Slot withCrashes(int count) {
         return new Slot(number, span, state, attempts, lease, lastLease, death, count);
+    }
+
+    /// Records that were never leased. They get their number when they are stored.
+    static Slot unbegun(Span span) {
+        return new Slot(0, span, READY, 0, Optional.empty(), 0, Optional.empty());
     }
 
     /// Whether a worker, a mover or a transaction has the records.

@@ -37,8 +37,21 @@ final class SlotIndex<K extends Comparable<K>> {
 
     /// Returns a copy, so the caller may change the slots.
     List<OpenSlot> with(K value) {
-        return new ArrayList<>(slots.subMap(new Key<>(value, 0), new Key<>(value, Integer.MAX_VALUE))
-                .values());
+        return new ArrayList<>(view(value));
+    }
+
+    Collection<OpenSlot> view(K value) {
+        return slots.subMap(new Key<>(value, 0), new Key<>(value, Integer.MAX_VALUE))
+                .values();
+    }
+
+    Optional<OpenSlot> firstFrom(K value) {
+        return Optional.ofNullable(slots.ceilingEntry(new Key<>(value, 0))).map(Map.Entry::getValue);
+    }
+
+    Optional<OpenSlot> firstAfter(K value) {
+        return Optional.ofNullable(slots.higherEntry(new Key<>(value, Integer.MAX_VALUE)))
+                .map(Map.Entry::getValue);
     }
 
     Optional<OpenSlot> first() {

@@ -1,11 +1,13 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.TopicPartition;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 
 /// The slots of one queue. Each change passes here, which keeps the log and all indexes in step.
 final class Slots {
@@ -19,13 +21,21 @@ final class Slots {
             new SlotIndex<>(open -> open.lease().holder());
     private final SlotIndex<Long> byProducer = new SlotIndex<>(
             open -> ((Slot.Pending) open.slot().state()).transaction().producerId());
+    private final SlotIndex<Long> byKey = new SlotIndex<>(open -> open.span().keyHash());
+    private final SlotIndex<TopicPartition> waiting =
+            new SlotIndex<>(open -> open.span().partition());
+    private final LongConsumer keyChanged;
     /// All slot numbers below this one are in use.
     private int freeFrom;
 
     private long records;
     private long reasonBytes;
+    private long waitingRecords;
+    private long dyingRecords;
 
-    Slots(String queue) {
+    /// @param keyChanged receives the hash of each key that gets or loses a slot
+    Slots(String queue, LongConsumer keyChanged) {
+        this.keyChanged = keyChanged;
         this.queue = queue;
     }
 
@@ -35,6 +45,22 @@ final class Slots {
 
     long reasonBytes() {
         return reasonBytes;
+    }
+
+    long waitingRecords() {
+        return waitingRecords;
+    }
+
+    long dyingRecords() {
+        return dyingRecords;
+    }
+
+    SlotIndex<TopicPartition> waiting() {
+        return waiting;
+    }
+
+    Collection<OpenSlot> withKey(long keyHash) {
+        return byKey.view(keyHash);
     }
 
     /// The lease or wait that ends first.
@@ -72,11 +98,17 @@ final class Slots {
     void restore(OpenSlot open) {
         numbers.set(open.slot().number());
         index(open, true);
+        keyChanged.accept(open.span().keyHash());
     }
 
     /// Opens records as ready.
     OpenSlot open(Source source, Slot.Span span, Changes changes) {
-        var slot = new Slot(freeNumber(), span, Slot.READY, 0, Optional.empty(), 0, Optional.empty());
+        return open(source, Slot.unbegun(span), span, changes);
+    }
+
+    /// Opens records in the state of `like`.
+    OpenSlot open(Source source, Slot like, Slot.Span span, Changes changes) {
+        var slot = like.with(freeNumber(), span);
         return add(new OpenSlot(slot, source, changes.nowMillis(), OptionalLong.empty()), changes);
     }
 
@@ -95,6 +127,9 @@ final class Slots {
     void replace(OpenSlot old, OpenSlot changed, Changes changes) {
         index(old, false);
         index(changed, true);
+        if (changed.span().keyHash() != old.span().keyHash()) {
+            releaseKey(old);
+        }
         if (!changed.slot().equals(old.slot())) {
             changes.put(new QueueRecord.SlotChanged(queue, changed.slot()));
         }
@@ -122,10 +157,15 @@ final class Slots {
     void free(OpenSlot open, Changes changes) {
         int number = open.slot().number();
         index(open, false);
-        open.source().unblockAfter(open.span());
+        releaseKey(open);
         numbers.clear(number);
         freeFrom = Math.min(freeFrom, number);
         changes.put(new QueueRecord.SlotFreed(queue, number));
+    }
+
+    private void releaseKey(OpenSlot former) {
+        former.source().unblockAfter(former.span());
+        keyChanged.accept(former.span().keyHash());
     }
 
     /// Frees slots that an earlier record has made void. A load frees those whose tombstones were lost.
@@ -141,7 +181,11 @@ final class Slots {
         long count = contained ? open.count() : -open.count();
         records += count;
         if (slot.death().isPresent()) {
+            dyingRecords += count;
             reasonBytes += count * QueueMemory.reasonBytes(slot.death().get().reason());
+        }
+        if (slot.span().keyHash() != Offer.Run.NO_KEY) {
+            byKey.set(open, contained);
         }
         open.source().index(open, contained);
         switch (slot.state()) {
@@ -157,7 +201,11 @@ final class Slots {
                     byHolder.set(open, contained);
                 }
             }
-            case Slot.Waiting _ -> timed.set(open, contained);
+            case Slot.Waiting _ -> {
+                timed.set(open, contained);
+                waiting.set(open, contained);
+                waitingRecords += count;
+            }
             case Slot.Pending _ -> byProducer.set(open, contained);
         }
     }

@@ -41,6 +41,7 @@ final class Source {
     private final NavigableMap<Long, OpenSlot> suspects = new TreeMap<>();
 
     private final NavigableSet<Slot.Span> keyed = new TreeSet<>(BY_KEY);
+    private final SourcePages pages = new SourcePages();
     private final Lookahead lookahead;
     private final Books books;
     private Cursor cursor;
@@ -96,6 +97,15 @@ final class Source {
         return suspectRecords;
     }
 
+    SourcePages pages() {
+        return pages;
+    }
+
+    /// The records that have slots and are not with a worker.
+    long idleRecords() {
+        return readyOrBlockedRecords + waitingRecords + dyingRecords;
+    }
+
     int priority() {
         return priority;
     }
@@ -140,8 +150,14 @@ final class Source {
         store(cursor.at(cursor.position().advancedTo(next, epoch)), changes);
     }
 
-    Optional<OpenSlot> firstOpen() {
-        return Optional.ofNullable(slots.firstEntry()).map(Map.Entry::getValue);
+    /// The first unfinished records before the cursor, in a slot or parked.
+    Optional<Slot.Span> firstOpen() {
+        var open = Optional.ofNullable(slots.firstEntry())
+                .map(first -> first.getValue().span());
+        return pages.first()
+                .filter(parked -> open.isEmpty() || parked.start() < open.get().start())
+                .map(parked -> parked.first().span())
+                .or(() -> open);
     }
 
     /// One past the last open record; 0 if there is none.
@@ -270,12 +286,13 @@ final class Source {
     QueueDescription.Backlog backlog() {
         long unread = ofDeadTopic ? cursor.kick().letters() : lookahead.unread(offset());
         return new QueueDescription.Backlog(
-                unread,
-                readyRecords,
-                leasedRecords,
-                waitingRecords,
-                readyOrBlockedRecords - readyRecords,
-                pendingRecords,
-                dyingRecords);
+                        unread,
+                        readyRecords,
+                        leasedRecords,
+                        waitingRecords,
+                        readyOrBlockedRecords - readyRecords,
+                        pendingRecords,
+                        dyingRecords)
+                .plus(pages.backlog());
     }
 }

@@ -47,6 +47,7 @@ final class Subscriptions {
             WorkQueue queue, List<String> added, Topics topics, Map<TopicPartition, Offset> offsets, Changes changes) {
         var settings = queue.settings();
         var kept = new HashSet<TopicId>();
+        queue.fairness().configured(settings);
         queue.memory().configured(settings, queue.sources().size());
         long room = queue.memory().roomPartitions() - partitionCount(added, topics);
         for (var name : topicsOf(settings)) {
@@ -60,6 +61,7 @@ final class Subscriptions {
             int priority = dead
                     ? settings.topics().values().stream().max(Integer::compare).orElse(0)
                     : settings.topics().getOrDefault(name, 0);
+            int partitionsBefore = queue.sourcesOf(topic.get().id()).size();
             for (int number = 0; number < topic.get().partitions(); number++) {
                 var partition = new TopicPartition(topic.get().id(), number);
                 var known = queue.source(partition);
@@ -68,11 +70,18 @@ final class Subscriptions {
                 }
                 var start = isAdded ? start(partition, dead, queue.meta(), offsets) : Start.EARLIEST;
                 var source = known.orElseGet(() -> add(queue, partition, start, topics, changes));
-                if (source.ofDeadTopic() != dead) {
+                boolean changesRole = source.ofDeadTopic() != dead;
+                if (changesRole) {
                     queue.letters().left(source, true, changes);
                     queue.feed().restart(source, changes);
                 }
                 source.setRole(name, priority, dead);
+                if (changesRole) {
+                    queue.pages().review(source);
+                }
+            }
+            if (!dead) {
+                queue.growths().follow(topic.get().id(), partitionsBefore, changes);
             }
         }
         for (var source : List.copyOf(queue.sources())) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -59,7 +60,7 @@ final class Takes {
                 pauses.nextMillis().orElse(Long.MAX_VALUE));
         boolean lacksMemory = !waiting.isEmpty()
                 && !queue.candidates().isEmpty()
-                && queue.memory().roomRecords() == 0;
+                && queue.fairness().limit().equals(Optional.of(QueueDescription.Limit.MEMORY));
         return lacksMemory ? Math.min(next, nowMillis + MEMORY_CHECK_MILLIS) : next;
     }
 

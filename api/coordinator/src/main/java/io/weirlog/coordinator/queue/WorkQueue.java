@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryShares;
 import java.util.Collection;
@@ -20,6 +21,10 @@ final class WorkQueue {
     private final NavigableSet<Source> candidates = new TreeSet<>(Source.SERVING_ORDER);
     private final Slots slots;
     private final QueueMemory memory;
+    private final Pages pages;
+    private final Parking parking = new Parking(this);
+    private final Fairness fairness = new Fairness(this);
+    private final Growths growths = new Growths(this);
     private final Feed feed = new Feed(this);
     private final Takes takes = new Takes(this);
     private final Settling settling = new Settling(this);
@@ -35,8 +40,9 @@ final class WorkQueue {
         this.meta = meta;
         this.rules = rules;
         this.serial = meta.serial();
-        this.slots = new Slots(name);
-        this.memory = new QueueMemory(shares, meta.user(), slots);
+        this.slots = new Slots(name, key -> pages().keyChanged(key));
+        this.pages = new Pages(this, slots);
+        this.memory = new QueueMemory(shares, meta.user(), slots, this::hasControls);
     }
 
     String name() {
@@ -62,6 +68,22 @@ final class WorkQueue {
 
     Slots slots() {
         return slots;
+    }
+
+    Pages pages() {
+        return pages;
+    }
+
+    Parking parking() {
+        return parking;
+    }
+
+    Fairness fairness() {
+        return fairness;
+    }
+
+    Growths growths() {
+        return growths;
     }
 
     QueueMemory memory() {
@@ -99,6 +121,11 @@ final class WorkQueue {
 
     Collection<Source> sources() {
         return sources.values();
+    }
+
+    Collection<Source> sourcesOf(TopicId topic) {
+        return sources.subMap(new TopicPartition(topic, 0), new TopicPartition(topic, Integer.MAX_VALUE))
+                .values();
     }
 
     Stream<Source> deadSources() {
@@ -144,6 +171,7 @@ final class WorkQueue {
     void remove(Source source, Changes changes) {
         changes.put(new QueueRecord.CursorRemoved(name, source.partition()));
         slots.freeVoid(source.slots(), changes);
+        pages.removeVoid(source, 0, changes);
         feed.stop(source);
         sources.remove(source.partition());
         candidates.remove(source);
@@ -182,6 +210,8 @@ final class WorkQueue {
     /// so no change can fail to wake a take (Q11).
     void advance(Changes changes) {
         settling.expire(changes);
+        parking.advance(changes);
+        growths.advance(changes);
         feed.demand(changes);
         takes.serve(changes);
         letters.advance(changes);
@@ -193,6 +223,7 @@ final class WorkQueue {
     long nextMillis(long nowMillis) {
         long next = Math.min(feed.nextMillis(), takes.nextMillis(nowMillis));
         next = Math.min(next, letters.nextMillis(nowMillis));
+        next = Math.min(next, parking.nextMillis());
         if (postponesPartitions) {
             next = Math.min(next, nowMillis + Takes.MEMORY_CHECK_MILLIS);
         }

@@ -45,6 +45,15 @@ final class JobModel {
         Slot.Lease lease = new Slot.Lease(new UUID(0, 0), "", 0, false);
         boolean receiptCounts;
         boolean dying;
+        /// False for a parked job, and for one that the cursor has passed in this step.
+        boolean hasSlot;
+        /// A page forgets the number of its jobs' last lease.
+        boolean wasParked;
+        /// Orders the jobs of a key that have no slot, across partitions.
+        long rank;
+
+        long key;
+        long waitMillis;
         long dueMillis;
         OptionalLong call = OptionalLong.empty();
         QueueRequest.Transaction transaction = new QueueRequest.Transaction(0, 0);
@@ -52,6 +61,7 @@ final class JobModel {
         Job(SimPartition partition, Identity identity) {
             this.partition = partition;
             this.identity = identity;
+            this.key = identity.entry().key;
         }
 
         int offset() {
@@ -75,6 +85,8 @@ final class JobModel {
             lease = slot.lease().orElse(lease);
             receiptCounts = slot.lease().isPresent();
             dying = slot.death().isPresent();
+            key = dying ? slot.span().keyHash() : key;
+            waitMillis = slot.state() instanceof Slot.Waiting(var _, var millis) ? millis : 0;
             dueMillis = now.monotonicMillis()
                     + (slot.state() instanceof Slot.Waiting wait
                             ? Math.min(wait.millis(), wait.dueWallMillis() - now.wallMillis())
@@ -86,7 +98,7 @@ final class JobModel {
             return phase == phaseOf(slot)
                     && crashes == slot.crashes()
                     && attempts == slot.attempts()
-                    && leaseNumber == slot.lastLease()
+                    && (wasParked || leaseNumber == slot.lastLease())
                     && dying == slot.death().isPresent()
                     && slot.lease().equals(receiptCounts ? Optional.of(lease) : Optional.empty());
         }
@@ -130,12 +142,9 @@ final class JobModel {
     }
 
     boolean isBlocked(Job job) {
-        long key = job.identity.entry().key;
-        if (settings.ordered() && key != Offer.Run.NO_KEY) {
+        if (settings.ordered() && job.key != Offer.Run.NO_KEY) {
             for (var other : jobs) {
-                if (other.partition == job.partition
-                        && other.offset() < job.offset()
-                        && other.identity.entry().key == key) {
+                if (other.key == job.key && precedes(other, job)) {
                     return true;
                 }
             }
@@ -143,8 +152,20 @@ final class JobModel {
         return false;
     }
 
+    private boolean precedes(Job other, Job job) {
+        if (other.partition == job.partition) {
+            return other.offset() < job.offset();
+        }
+        boolean isLetter = !settings.topics().keySet().containsAll(List.of(job.partition.topic, other.partition.topic));
+        return controls
+                && !job.hasSlot
+                && (other.partition.topic.equals(job.partition.topic)
+                        ? other.hasSlot || other.rank < job.rank
+                        : other.hasSlot && isLetter);
+    }
+
     boolean isReady(Job job) {
-        return job.phase == Phase.READY && !job.dying && !isBlocked(job);
+        return job.phase == Phase.READY && !job.dying && job.attempts < settings.attemptsMax() && !isBlocked(job);
     }
 
     boolean counts(Claim claim, Job job) {
@@ -252,6 +273,8 @@ final class JobModel {
     }
 
     private void waitFor(Job job, long millis) {
+        job.waitMillis = millis;
+        job.key = controls && job.dying ? Offer.Run.NO_KEY : job.key;
         job.phase = Phase.WAITING;
         job.dueMillis = nowMillis + millis;
         job.crashes = 0;
@@ -278,6 +301,7 @@ final class JobModel {
             }
             if (!job.isHeld()
                     && !job.dying
+                    && (job.hasSlot || settings.deadTopic().isEmpty())
                     && (job.attempts >= settings.attemptsMax()
                             || (settings.crashesMax() > 0 && job.crashes >= settings.crashesMax()))) {
                 job.dying = true;

@@ -24,6 +24,7 @@ final class QueueOracle {
     private final StoredState.Queue stored;
     private final JobModel model = new JobModel();
     private final TakeOracle takes;
+    private final ParkingOracle parking;
     private final Map<Long, Long> unaccountedByGeneration = new HashMap<>();
     private Map<TopicPartition, Cursor> cursors = Map.of();
 
@@ -32,8 +33,10 @@ final class QueueOracle {
         this.name = name;
         this.stored = stored;
         this.takes = new TakeOracle(sim, name, stored, model);
+        this.parking = new ParkingOracle(sim, stored, model);
         followSettings();
         addOpened((job, slot) -> job.load(slot, now));
+        parking.loaded();
         partWritten(false);
     }
 
@@ -82,12 +85,9 @@ final class QueueOracle {
             dropMoved(false, false);
         }
         if (!result.parts().isEmpty()) {
-            int before = model.jobs.size();
+
             addOpened((_, _) -> {});
-            check(
-                    model.jobs.size() <= Math.max(before, model.settings.openMax()),
-                    "Q10: %d records are open",
-                    model.jobs.size());
+            parking.written();
         }
         takes.stepped(result, isAtRest);
         if (isAtRest) {
@@ -131,7 +131,7 @@ final class QueueOracle {
 
     /// Adds the records that the cursors have passed since the last call.
     private void addOpened(BiConsumer<Job, Slot> added) {
-        for (var slot : stored.slots.values()) {
+        for (var slot : stored.unfinished()) {
             var span = slot.span();
             var before = cursors.get(span.partition());
             long from = before == null || before.generation() != span.generation()
@@ -146,6 +146,7 @@ final class QueueOracle {
                 check(model.job(partition.id, offset).isEmpty(), "Q10: offset %d is in two slots", offset);
                 var job = new Job(partition, new JobModel.Identity(model.incarnation, span.generation(), entry.get()));
                 model.jobs.add(job);
+                parking.passed(job);
                 added.accept(job, slot);
             }
         }
@@ -201,7 +202,7 @@ final class QueueOracle {
     }
 
     private boolean isStored(Job job) {
-        return stored.slots.values().stream()
+        return stored.unfinished().stream()
                 .map(Slot::span)
                 .anyMatch(span -> span.partition().equals(job.partition.id)
                         && span.start() <= job.offset()
@@ -249,6 +250,7 @@ final class QueueOracle {
                 "Q3: the books do not balance: %s and %s",
                 queue.totals(),
                 queue.backlog());
+        parking.checkStarts(queue);
         queue.full().ifPresent(limit -> sim.count("full: " + limit));
     }
 
@@ -258,7 +260,7 @@ final class QueueOracle {
 
     private void compare() {
         int records = 0;
-        for (var slot : stored.slots.values()) {
+        for (var slot : stored.unfinished()) {
             for (long offset = slot.span().start(); offset < slot.span().end(); offset++) {
                 var job = model.job(slot.span().partition(), offset);
                 check(job.isPresent() && job.get().isAsIn(slot), "Q10: %s is stored as %s", job, slot);

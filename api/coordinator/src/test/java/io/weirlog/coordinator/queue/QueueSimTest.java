@@ -28,6 +28,8 @@ class QueueSimTest {
             "full: OPEN_RECORDS",
             "full: MEMORY",
             "leases repeated",
+            "retries parked",
+            "blocked jobs parked",
             "suspects leased",
             "DropJob",
             "RetryAll",

@@ -73,14 +73,19 @@ final class SimHistory {
         part.forEach(committed::apply);
         for (var record : part) {
             if (record instanceof QueueRecord.SlotChanged(var name, var slot) && slot.attempts() <= 1) {
-                var span = slot.span();
-                long incarnation = committed.queue(name).meta.orElseThrow().incarnation();
-                for (long offset = span.start(); offset < span.end(); offset++) {
-                    topics.partition(span.partition())
-                            .written(offset, span.epoch())
-                            .ifPresent(entry -> opened.add(new Identity(incarnation, span.generation(), entry)));
-                }
+                opened(name, slot.span());
+            } else if (record instanceof QueueRecord.PageChanged(var name, var _)) {
+                committed.queue(name).parked().forEach(job -> opened(name, job.span()));
             }
+        }
+    }
+
+    private void opened(String name, Slot.Span span) {
+        long incarnation = committed.queue(name).meta.orElseThrow().incarnation();
+        for (long offset = span.start(); offset < span.end(); offset++) {
+            topics.partition(span.partition())
+                    .written(offset, span.epoch())
+                    .ifPresent(entry -> opened.add(new Identity(incarnation, span.generation(), entry)));
         }
     }
 
@@ -91,8 +96,8 @@ final class SimHistory {
             return Optional.empty();
         }
         var meta = queue.meta.get();
-        if (!queue.slots.isEmpty() || meta.kicks() > 0) {
-            return Optional.of("Q11: " + meta.kicks() + " kicks and these slots stay: " + queue.slots.values());
+        if (!queue.unfinished().isEmpty() || meta.kicks() > 0) {
+            return Optional.of("Q11: " + meta.kicks() + " kicks and these slots stay: " + queue.unfinished());
         }
         for (var partition : topics.existing()) {
             var cursor = queue.cursors.get(partition.id);

@@ -47,7 +47,8 @@ final class SimMover {
         var partition = sim.any(sim.topics.existing().stream()
                 .filter(each -> each.topic.equals(topic))
                 .toList());
-        partition.append(SimPartition.Kind.UNDECIDED, new long[letters]);
+        partition.append(
+                SimPartition.Kind.UNDECIDED, sim.random.longs(letters, 0, 4).toArray());
         sim.time.after(sim.random.nextInt(100), () -> partition.endTransaction(SimPartition.Kind.COMMITTED));
     }
 }

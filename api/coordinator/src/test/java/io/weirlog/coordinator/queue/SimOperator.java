@@ -111,7 +111,7 @@ final class SimOperator {
         var queue = sim.any(sim.queues);
         var choices =
                 new ArrayList<Action>(List.of(new Action.SetPaused(random.nextInt(3) == 0), new Action.RetryAll()));
-        var slots = List.copyOf(sim.written(queue).slots.values());
+        var slots = sim.written(queue).unfinished();
         if (!slots.isEmpty()) {
             var span = sim.any(slots).span();
             var offset = new Offset(random.nextLong(span.start(), span.end()));

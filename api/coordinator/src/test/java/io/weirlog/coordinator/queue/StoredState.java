@@ -1,9 +1,13 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,9 +22,37 @@ final class StoredState {
         Optional<QueueMeta> meta = Optional.empty();
         final Map<TopicPartition, Cursor> cursors = new LinkedHashMap<>();
         final Map<Integer, Slot> slots = new TreeMap<>();
+        final Map<Integer, Page> pages = new TreeMap<>();
+        final Map<TopicId, Growth> growths = new TreeMap<>();
 
         boolean hasControls() {
             return meta.filter(QueueMeta::controls).isPresent();
+        }
+
+        /// Each parked job as a slot, in the order of the keys' lines.
+        List<Slot> parked() {
+            var jobs = new ArrayList<Slot>();
+            var sorted = new ArrayList<>(pages.values());
+            sorted.sort(Comparator.comparingLong(Page::sequence));
+            for (var page : sorted) {
+                for (var rest = page.offsets(); rest.count() > 0; rest = rest.without(0, rest.first() + 1)) {
+                    jobs.add(page.with(rest).first());
+                }
+            }
+            return jobs;
+        }
+
+        long recordsInSlots() {
+            return slots.values().stream()
+                    .mapToLong(slot -> slot.span().count())
+                    .sum();
+        }
+
+        /// The slots, and then the parked jobs.
+        List<Slot> unfinished() {
+            var all = new ArrayList<>(slots.values());
+            all.addAll(parked());
+            return all;
         }
 
         boolean isVoid(Slot slot) {
@@ -43,7 +75,7 @@ final class StoredState {
         long unaccounted(TopicPartition partition, Cursor cursor) {
             var totals = cursor.totals();
             long rest = cursor.position().offset() - totals.done() - totals.dead() - totals.gone() - totals.skipped();
-            for (var slot : slots.values()) {
+            for (var slot : unfinished()) {
                 rest -= slot.span().generation() == cursor.generation()
                                 && slot.span().partition().equals(partition)
                                 && !isVoid(slot)
@@ -64,6 +96,8 @@ final class StoredState {
             queue.meta.ifPresent(meta -> records.add(new QueueRecord.QueueChanged(name, meta)));
             queue.cursors.forEach((id, cursor) -> records.add(new QueueRecord.CursorChanged(name, id, cursor)));
             queue.slots.values().forEach(slot -> records.add(new QueueRecord.SlotChanged(name, slot)));
+            queue.pages.values().forEach(page -> records.add(new QueueRecord.PageChanged(name, page)));
+            queue.growths.forEach((id, growth) -> records.add(new QueueRecord.GrowthChanged(name, id, growth)));
         });
         return records;
     }
@@ -80,6 +114,14 @@ final class StoredState {
                 queue(name).slots.put(slot.number(), slot);
             case QueueRecord.SlotFreed(var name, var number) ->
                 queue(name).slots.remove(number);
+            case QueueRecord.PageChanged(var name, var page) ->
+                queue(name).pages.put(page.number(), page);
+            case QueueRecord.PageFreed(var name, var number) ->
+                queue(name).pages.remove(number);
+            case QueueRecord.GrowthChanged(var name, var topic, var growth) ->
+                queue(name).growths.put(topic, growth);
+            case QueueRecord.GrowthEnded(var name, var topic) ->
+                queue(name).growths.remove(topic);
             case QueueRecord.TransactionEnded(var producerId, var _) -> ended.put(producerId, record);
             case QueueRecord.EndForgotten(var producerId) -> ended.remove(producerId);
         }

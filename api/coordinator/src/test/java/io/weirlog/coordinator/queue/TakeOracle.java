@@ -155,8 +155,7 @@ final class TakeOracle {
                     take.wish().jobsMax());
             check(take.wish().wholeBatches() || count <= countMax, "%s exceeds %s", taken, take);
             int lowest = priority(taken.ranges().getLast().partition());
-            var passed =
-                    model.where(job -> model.isReady(job) && wishes(take, job) && priority(job.partition.id) > lowest);
+            var passed = model.where(job -> canRun(job) && wishes(take, job) && priority(job.partition.id) > lowest);
             check(!isAtRest || passed.isEmpty(), "%s have a higher priority than %s", passed, taken);
         }
     }
@@ -170,6 +169,8 @@ final class TakeOracle {
 
     private void lease(Job job, LeasedRange range, Slot.Lease lease) {
         job.phase = Phase.LEASED;
+        job.hasSlot = true;
+        job.wasParked = false;
         job.leaseNumber = range.lease().number();
         job.lease = lease;
         job.receiptCounts = true;
@@ -206,14 +207,16 @@ final class TakeOracle {
         check(waiter.deadlineMillis() > model.nowMillis, "Q11: a take waits beyond its time: %s", waiter);
         for (var job : model.jobs) {
             check(
-                    !model.isReady(job) || !wishes(waiter.take(), job) || mayWait(waiter, job.partition.id),
+                    !canRun(job) || !wishes(waiter.take(), job) || mayWait(waiter, job.partition.id),
                     "Q11: a take waits, and %s is ready",
                     job);
         }
-        if (model.jobs.size() < model.settings.openMax() && !sim.isMemoryTight) {
+        if (!sim.isMemoryTight) {
             offeredEnds.forEach((partition, end) -> {
                 var cursor = stored.cursors.get(partition);
                 boolean isOffered = cursor != null
+                        && hasRoom(partition)
+                        && !awaitsSibling(partition)
                         && cursor.position().offset() < end
                         && model.settings.topics().containsKey(sim.topics.partition(partition).topic);
                 check(
@@ -222,6 +225,25 @@ final class TakeOracle {
                         partition);
             });
         }
+    }
+
+    private boolean canRun(Job job) {
+        return model.isReady(job) && (job.hasSlot || !model.controls || hasRoom(job.partition.id));
+    }
+
+    private boolean hasRoom(TopicPartition partition) {
+        int openMax = model.settings.openMax();
+        boolean leavesReserve = model.controls
+                && priority(partition) < Collections.max(model.settings.topics().values());
+        return !sim.isMemoryTight && stored.recordsInSlots() < openMax - (leavesReserve ? openMax / 8 : 0);
+    }
+
+    /// After a growth, a partition waits while another one of its topic has no offered jobs.
+    private boolean awaitsSibling(TopicPartition partition) {
+        return stored.growths.containsKey(partition.topicId())
+                && stored.cursors.entrySet().stream()
+                        .anyMatch(each -> each.getKey().topicId().equals(partition.topicId())
+                                && each.getValue().position().offset() >= offeredEnds.getOrDefault(each.getKey(), 0L));
     }
 
     /// A take may wait briefly for the offer of a partition with a higher priority.

@@ -49,6 +49,14 @@ final class QueueRecordCodec {
                         SlotCodec.value(slot).toByteString());
             case QueueRecord.SlotFreed(var queue, var number) ->
                 tombstone(key.setQueue(queue).setSlot(number));
+            case QueueRecord.PageChanged(var queue, var page) ->
+                keyed(key.setQueue(queue).setPage(page.number()), ParkingCodec.value(page));
+            case QueueRecord.PageFreed(var queue, var number) ->
+                tombstone(key.setQueue(queue).setPage(number));
+            case QueueRecord.GrowthChanged(var queue, var topic, var growth) ->
+                keyed(key.setQueue(queue).setGrownTopicId(Uuids.bytes(topic)), ParkingCodec.value(growth));
+            case QueueRecord.GrowthEnded(var queue, var topic) ->
+                tombstone(key.setQueue(queue).setGrownTopicId(Uuids.bytes(topic)));
             case QueueRecord.TransactionEnded(var producerId, var last) ->
                 keyed(
                         key.setEndedProducerId(producerId),
@@ -92,6 +100,8 @@ final class QueueRecordCodec {
                             ? new QueueRecord.SlotFreed(queue, parsed.getSlot())
                             : new QueueRecord.SlotChanged(
                                     queue, SlotCodec.slot(parsed.getSlot(), QueueSlotRecord.parseFrom(value.get())));
+                case PAGE -> ParkingCodec.page(parsed, value);
+                case GROWN_TOPIC_ID -> ParkingCodec.growth(parsed, value);
                 case ENDED_PRODUCER_ID ->
                     value.isEmpty()
                             ? new QueueRecord.EndForgotten(parsed.getEndedProducerId())

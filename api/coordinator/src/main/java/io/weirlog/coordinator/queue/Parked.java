@@ -1,0 +1,52 @@
+package io.weirlog.coordinator.queue;
+
+import java.util.Comparator;
+
+/// A page with the facts that are kept in memory only.
+///
+/// @param dueMillis when its wait ends; 0 if it does not wait
+record Parked(Page page, Source source, long dueMillis) {
+    static final Comparator<Parked> BY_START =
+            Comparator.comparingLong(Parked::start).thenComparingInt(Parked::number);
+
+    int number() {
+        return page.number();
+    }
+
+    Slot first() {
+        return page.first();
+    }
+
+    OffsetSet offsets() {
+        return page.offsets();
+    }
+
+    long start() {
+        return page.offsets().first();
+    }
+
+    long keyHash() {
+        return page.first().span().keyHash();
+    }
+
+    boolean hasKey() {
+        return keyHash() != Offer.Run.NO_KEY;
+    }
+
+    boolean isWaiting() {
+        return page.first().state() instanceof Slot.Waiting;
+    }
+
+    boolean isDying() {
+        return page.first().death().isPresent();
+    }
+
+    /// The number of jobs that can leave the page as one slot.
+    long available() {
+        return hasKey() ? 1 : page.offsets().firstRunLength();
+    }
+
+    Parked with(Page changed) {
+        return new Parked(changed, source, dueMillis);
+    }
+}

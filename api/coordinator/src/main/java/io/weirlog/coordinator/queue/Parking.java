@@ -1,0 +1,146 @@
+package io.weirlog.coordinator.queue;
+
+import java.util.List;
+
+/// Moves a queue's jobs between slots and pages, from feature level 4 on.
+///
+/// A few waiting jobs keep their slots and their exact times. More are parked, with their due times rounded up so that
+/// they can share pages. A job for which the pages have no room keeps its slot.
+final class Parking {
+    /// A parked job is late by at most this part of its wait.
+    private static final int STEPS_PER_WAIT = 16;
+
+    private static final int ROOM_PER_WAITING_JOB = 8;
+    /// Parked jobs get slots for the movers up to this number of dying ones.
+    private static final int DYING_JOBS_TARGET = 1000;
+
+    private final WorkQueue queue;
+    private boolean mayHaveBlockedSlots = true;
+
+    Parking(WorkQueue queue) {
+        this.queue = queue;
+    }
+
+    long nextMillis() {
+        return queue.pages().nextDue().map(Parked::dueMillis).orElse(Long.MAX_VALUE);
+    }
+
+    void advance(Changes changes) {
+        if (!queue.hasControls()) {
+            return;
+        }
+        if (mayHaveBlockedSlots) {
+            List.copyOf(queue.sources()).reversed().forEach(source -> parkBlocked(source, changes));
+            mayHaveBlockedSlots = false;
+        }
+        long waiting = queue.slots().waitingRecords();
+        if (waiting > 0 && waiting > Math.min(QueueLimits.waitingSlotsMax(), queue.room() / ROOM_PER_WAITING_JOB)) {
+            parkWaiting(changes);
+        }
+        while (nextMillis() <= changes.nowMillis() && !changes.isLarge()) {
+            queue.pages().wake(queue.pages().nextDue().orElseThrow(), changes);
+            changes.mayEndPart();
+        }
+        releaseDoomed(changes);
+    }
+
+    /// Parks the blocked jobs of feature level 3. It goes backwards, so that a key's slots precede its pages after
+    /// each part.
+    private void parkBlocked(Source source, Changes changes) {
+        for (var open : source.slots().reversed()) {
+            if (source.hasKeyBefore(open.span()) && open.slot().lastLease() == 0) {
+                park(open, open.slot(), 0, changes);
+            }
+        }
+    }
+
+    private void parkWaiting(Changes changes) {
+        var waiting = queue.slots().waiting();
+        for (var next = waiting.first(); next.isPresent(); ) {
+            var open = next.get();
+            var partition = open.source().partition();
+            if (open.slot().state() instanceof Slot.Waiting wait
+                    && open.dueMillis() > changes.nowMillis()
+                    && queue.memory().pageRoomBytes(open.source()) > 0) {
+                long step = Math.max(1, Long.highestOneBit(wait.millis() / STEPS_PER_WAIT));
+                long dueMillis = Math.ceilDiv(open.dueMillis(), step) * step;
+                long millis = dueMillis - changes.nowMillis();
+                park(open, open.slot().in(new Slot.Waiting(changes.wallMillis() + millis, millis)), dueMillis, changes);
+                next = waiting.firstFrom(partition);
+            } else {
+                next = waiting.firstAfter(partition);
+            }
+        }
+    }
+
+    private void park(OpenSlot open, Slot as, long dueMillis, Changes changes) {
+        queue.pages().add(open.source(), as, OffsetSet.range(open.start(), open.end()), dueMillis, true, changes);
+        queue.slots().free(open, changes);
+        changes.mayEndPart();
+    }
+
+    /// Gives dying jobs to the movers, and applies a lowered limit of attempts. Half of the room is left for workers.
+    private void releaseDoomed(Changes changes) {
+        for (var next = queue.pages().nextDoomed();
+                next.isPresent();
+                next = queue.pages().nextDoomed()) {
+            var parked = next.get();
+            long dying = queue.slots().dyingRecords();
+            long count = Math.min(DYING_JOBS_TARGET - dying, Math.ceilDiv(queue.room() - dying, 2));
+            if (queue.settings().deadTopic().isEmpty()) {
+                finish(parked, 0, Long.MAX_VALUE, Totals.Kind.DEAD, changes);
+            } else if (count > 0) {
+                queue.settling().review(reopen(parked, Math.min(count, parked.available()), changes), changes);
+            } else {
+                return;
+            }
+            changes.mayEndPart();
+        }
+    }
+
+    /// Gives a slot to the first jobs of a page.
+    OpenSlot reopen(Parked parked, long count, Changes changes) {
+        long from = parked.start();
+        long to = from + count;
+        var slots = queue.slots();
+        // A job is stored twice only in the log of an uncleanly elected replica; see Replay.
+        parked.source().slots(from, to).forEach(open -> slots.free(slots.carve(open, from, to, changes), changes));
+        queue.pages().remove(parked, from, to, changes);
+        return slots.open(
+                parked.source(),
+                parked.first().in(Slot.READY),
+                parked.first().span().part(from, to),
+                changes);
+    }
+
+    /// Finishes the parked jobs between the offsets.
+    void finish(Source source, long from, long to, Totals.Kind kind, Changes changes) {
+        for (var parked : source.pages().between(from, to)) {
+            changes.mayEndPart();
+            finish(parked, from, to, kind, changes);
+        }
+    }
+
+    private void finish(Parked parked, long from, long to, Totals.Kind kind, Changes changes) {
+        parked.source().count(kind, queue.pages().remove(parked, from, to, changes), changes);
+    }
+
+    /// Ends the waits of the parked retries between the offsets, and returns their number.
+    long wake(Source source, long from, long to, Changes changes) {
+        long jobs = 0;
+        for (var parked : source.pages().between(from, to)) {
+            var woken = parked.offsets().slice(from, to);
+            if (parked.isWaiting() && !parked.isDying() && woken.count() > 0) {
+                changes.mayEndPart();
+                if (woken.count() == parked.offsets().count()) {
+                    queue.pages().wake(parked, changes);
+                } else {
+                    queue.pages().remove(parked, from, to, changes);
+                    queue.pages().add(source, parked.first().in(Slot.READY), woken, 0, true, changes);
+                }
+                jobs += woken.count();
+            }
+        }
+        return jobs;
+    }
+}

@@ -1,0 +1,191 @@
+package io.weirlog.coordinator.queue;
+
+import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
+import static io.weirlog.coordinator.queue.QueueBench.put;
+import static io.weirlog.coordinator.queue.QueueBench.settings;
+import static io.weirlog.coordinator.queue.SimPartition.Kind.COMMITTED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.QueueRequest.Action;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/// Jobs that wait hold up no others, and stay within the reach of operators.
+class QueueBacklogTest {
+    private static final long HOUR_MILLIS = 3_600_000;
+    private static final Verdict IN_AN_HOUR = new Verdict.Retry(OptionalLong.of(HOUR_MILLIS), "");
+    private static final Map<String, Integer> PRIORITIES = Map.of("mail", 0, "urgent", 1);
+
+    private final QueueBench bench = new QueueBench();
+
+    QueueBacklogTest() {
+        bench.budgetBytes = 2 << 20;
+    }
+
+    @Test
+    void aHotKeyStopsNoOtherKeyOrPriority() {
+        bench.raise();
+        var held = holdHotKey();
+        bench.mail.append(COMMITTED, LongStream.range(100, 120).toArray());
+        bench.urgent.append(COMMITTED, 8);
+        assertEquals(21, takeAll(_ -> {}));
+        bench.reload();
+        assertEquals(
+                Optional.of(new QueueDescription.HotKey("mail", 0, Offset.ZERO, 19_999)),
+                bench.describe().hotKey());
+        assertTrue(bench.describe().memoryBytes() < 40_000);
+        assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(Verdict.DONE))));
+    }
+
+    @Test
+    void theRaiseFreesAQueueThatAHotKeyHasFilled() {
+        var held = holdHotKey();
+        bench.mail.append(COMMITTED, 8);
+        assertEquals(0, takeAll(_ -> {}));
+        bench.raise();
+        assertEquals(1, takeAll(_ -> {}));
+        assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(Verdict.DONE))));
+    }
+
+    @Test
+    void waitingRetriesStopNoNewJobAndReturnInTime() {
+        retry(100_000, settings().topics(PRIORITIES));
+        put(bench.urgent, 1);
+        put(bench.mail, 1);
+        assertEquals(2, settleAll(Verdict.DONE));
+        assertEquals(
+                Optional.of(Offset.ZERO),
+                bench.describe().partitions().getFirst().start());
+        bench.reload();
+        bench.pass(HOUR_MILLIS - 1);
+        assertEquals(List.of(), bench.take(1));
+        bench.pass(HOUR_MILLIS / 16);
+        var again = bench.take(500).getFirst();
+        assertEquals(List.of(500, 2), List.of(again.count(), again.attempt()));
+        assertEquals(99_500, settleAll(Verdict.DONE));
+    }
+
+    @Test
+    void operatorsRetentionAndTruncationReachParkedJobs() {
+        retry(10_000, settings());
+        assertEquals(1, control(new Action.DropJob(bench.mail.id, new Offset(700))));
+        assertEquals(0, control(new Action.RetryJob(bench.mail.id, new Offset(700))));
+        assertEquals(1, control(new Action.RetryJob(bench.mail.id, new Offset(800))));
+        assertEquals(1, settleAll(Verdict.DONE));
+        bench.mail.deleteBefore(1000);
+        assertEquals(999, bench.describe().totals().gone());
+        bench.mail.elect(9000, 0);
+        assertEquals(1999, bench.describe().totals().gone());
+        assertEquals(8000, control(new Action.RetryAll()));
+        bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(), Optional.of(new Start.At(new Offset(5000)))));
+        bench.reload();
+        assertEquals(4000, settleAll(Verdict.DONE));
+        assertEquals(5999, bench.describe().totals().gone());
+        assertEquals(10_000, bench.describe().totals().intake().sum());
+    }
+
+    @Test
+    void lettersThatCannotBeWrittenTakeNoRoomAndReleaseTheirKeys() {
+        bench.raise();
+        bench.mail.append(
+                COMMITTED, LongStream.range(0, 1000).map(i -> 1 + i % 50).toArray());
+        bench.create(settings().ordered(true).openMax(100).deadTopic(Optional.of("dead")));
+        while (settleAll(new Verdict.Bury("bad")) > 0) {
+            moveAll(IN_AN_HOUR);
+        }
+        assertEquals(1000, bench.describe().backlog().dying());
+        bench.reload();
+        bench.pass(2 * HOUR_MILLIS);
+        moveAll(Verdict.DONE);
+        assertEquals(1000, bench.describe().totals().dead());
+    }
+
+    @Test
+    void aLoweredLimitOfAttemptsReachesParkedJobs() {
+        retry(10_000, settings().deadTopic(Optional.of("dead")));
+        bench.ask(new QueueRequest.Alter(
+                QUEUE, bench.id(), old -> old.toBuilder().attemptsMax(1).build(), Map.of()));
+        moveAll(Verdict.DONE);
+        assertEquals(10_000, bench.describe().totals().dead());
+    }
+
+    @Test
+    void tooManyWaitingKeysStopOnlyTheirPartition() {
+        var second = bench.topics.addPartition("mail");
+        bench.raise();
+        bench.mail.append(COMMITTED, LongStream.rangeClosed(1, 3000).toArray());
+        bench.create(settings().topics(PRIORITIES).ordered(true));
+        assertTrue(settleAll(IN_AN_HOUR) < 3000);
+        assertEquals(
+                Optional.of(QueueDescription.Limit.MEMORY), bench.describe().full());
+        assertTrue(bench.describe().memoryBytes() < bench.budgetBytes * 3 / 4);
+        second.append(COMMITTED, -1, -1, -2);
+        bench.urgent.append(COMMITTED, -3);
+        assertEquals(4, settleAll(Verdict.DONE));
+        bench.pass(2 * HOUR_MILLIS);
+        assertEquals(3000, settleAll(Verdict.DONE));
+    }
+
+    @Test
+    void aFullQueueLeavesRoomForHigherPrioritiesAndOtherQueues() {
+        bench.raise();
+        put(bench.mail, 5000);
+        bench.create(settings().topics(PRIORITIES));
+        assertTrue(takeAll(_ -> {}) < 5000);
+        put(bench.urgent, 5000);
+        assertTrue(takeAll(_ -> {}) >= 100);
+        bench.ask(bench.creation("other", "ann", settings()));
+        var take = new QueueRequest.Take("other", bench.id(), 0, "", List.of(), QueueRequest.Wish.of(100, 1 << 20, 0));
+        assertEquals("mail 0-100", bench.text(bench.ranges(bench.send(take))));
+    }
+
+    private LeasedRange holdHotKey() {
+        bench.mail.append(COMMITTED, LongStream.generate(() -> 7).limit(20_000).toArray());
+        bench.create(settings().topics(PRIORITIES).ordered(true));
+        return bench.take(500).getFirst();
+    }
+
+    private void retry(int jobs, QueueSettings.Builder settings) {
+        bench.raise();
+        put(bench.mail, jobs);
+        bench.create(settings);
+        assertEquals(jobs, settleAll(IN_AN_HOUR));
+    }
+
+    private long control(Action action) {
+        return ((QueueReply.Controlled) bench.ask(new QueueRequest.Control(QUEUE, bench.id(), action))).jobs();
+    }
+
+    private int settleAll(Verdict verdict) {
+        return takeAll(range -> bench.settle(range.settle(verdict)));
+    }
+
+    private int takeAll(Consumer<LeasedRange> worker) {
+        for (int jobs = 0; ; ) {
+            var take = bench.taking(500, 1000);
+            var number = bench.send(take);
+            bench.ask(new QueueRequest.EndWait(QUEUE, take.request()));
+            var ranges = bench.ranges(number);
+            if (ranges.isEmpty()) {
+                return jobs;
+            }
+            ranges.forEach(worker);
+            jobs += ranges.stream().mapToInt(LeasedRange::count).sum();
+        }
+    }
+
+    private void moveAll(Verdict verdict) {
+        List<QueueReply.DyingRange> ranges;
+        do {
+            ranges = ((QueueReply.Dying) bench.ask(new QueueRequest.TakeDying(500, 1 << 20, 0, 1000))).ranges();
+            ranges.forEach(dying -> bench.settle(dying.range().settle(verdict)));
+        } while (!ranges.isEmpty());
+    }
+}
