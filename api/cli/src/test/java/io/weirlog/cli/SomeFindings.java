@@ -190,6 +190,7 @@ final class SomeFindings {
                 new QueueFinding.Full(name, 10, false),
                 new QueueFinding.WithoutWorkers(name, 3),
                 new QueueFinding.Behind(name, 3, 1, List.of(name), Optional.empty()),
+                new QueueFinding.Paused(name),
                 new QueueFinding.Retrying(name, 1, 2, 3),
                 new QueueFinding.BlockedKey(name, partition, 5, 9),
                 new QueueFinding.DeadJobs(name, 2, Optional.of(partition.topic())),

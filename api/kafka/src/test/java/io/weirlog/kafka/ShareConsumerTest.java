@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.testing.Await;
 import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.TakeRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +86,24 @@ class ShareConsumerTest {
             Admins.refused(
                     GroupNotEmptyException.class,
                     admin.deleteShareGroups(List.of(name)).all());
+        }
+    }
+
+    @Test
+    void aGroupConfigPausesTheQueue() throws Exception {
+        NODE.get().append(name, 0, "a");
+        ShareClients.configure(NODE.get(), name, EARLIEST, "weirlog.paused=true");
+        var queue = new TestQueue(NODE.get().channel, name);
+        try (var consumer = consumer("implicit")) {
+            Await.await(() -> {
+                assertTrue(consumer.poll(Duration.ofMillis(20)).isEmpty());
+                var summary = queue.describe().getSummary();
+                return summary.getIdleWorkers() > 0 && summary.getFigures().hasOldestAge();
+            });
+            assertEquals(0, queue.figures().getLeased());
+            assertEquals(5, queue.describe().getSettings().getMaxAttempts());
+            ShareClients.configure(NODE.get(), name, "weirlog.paused=false");
+            assertEquals(List.of("a1"), work(consumer));
         }
     }
 

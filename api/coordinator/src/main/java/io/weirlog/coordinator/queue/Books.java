@@ -82,7 +82,11 @@ final class Books {
             return totals;
         }
         long unread = source.backlog().unread();
-        long repeated = Math.min(unread, unreadBefore(source.cursor().marks().repeatsBefore()));
+        // Until the first offer no job is known to be unread; a broker that adds them counts them all as put.
+        long repeatedMax =
+                source.lookahead().end().isPresent() ? unread : totals.intake().put();
+        long repeated =
+                Math.min(repeatedMax, unreadBefore(source.cursor().marks().repeatsBefore()));
         // A seek back has deducted the open jobs from the repeats. They return with the first offer.
         return totals.plus(intake(unread, Math.max(repeated, -totals.intake().repeated())));
     }

@@ -63,6 +63,7 @@ final class Descriptions {
         return new QueueDescription(
                 queue.name(),
                 meta.user(),
+                queue.hasControls(),
                 meta.settings(),
                 partitions,
                 missing,

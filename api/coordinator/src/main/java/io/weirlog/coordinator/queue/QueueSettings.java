@@ -55,6 +55,16 @@ public record QueueSettings(
             false,
             Map.of());
 
+    /// The defaults from feature level 4 on. A reported failure is retried for about four hours, and each
+    /// job
+    /// is due within a minute of an outage's end.
+    public static final QueueSettings PATIENT = DEFAULT.toBuilder()
+            .attemptsMax(300)
+            .backoffMillisMax(60_000)
+            .crashesMax(5)
+            .jitter(true)
+            .build();
+
     public QueueSettings {
         topics = Collections.unmodifiableMap(new TreeMap<>(topics));
         labels = Collections.unmodifiableMap(new TreeMap<>(labels));

@@ -19,6 +19,11 @@ public record Totals(
     public record GoneBy(long retention, long compaction, long seek, long operator, long truncation, long deletion) {
         public static final GoneBy ZERO = new GoneBy(0, 0, 0, 0, 0, 0);
 
+        /// The jobs that an operator chose to give up.
+        public long onPurpose() {
+            return seek + operator;
+        }
+
         GoneBy plus(GoneBy that) {
             return new GoneBy(
                     retention + that.retention,

@@ -62,7 +62,8 @@ enum GroupConfigKey {
             "share.assignment.interval.ms",
             ConfigType.INT,
             "1000",
-            "No effect: each member gets all partitions at once.");
+            "No effect: each member gets all partitions at once."),
+    PAUSED("weirlog.paused", ConfigType.BOOLEAN, "false", "While it is true, members get no records.");
 
     private static final String BY_DURATION = "by_duration:";
     private static final Duration AGO_MAX = Duration.ofDays(36_500);
@@ -88,7 +89,7 @@ enum GroupConfigKey {
     static QueueSettings defaults() {
         var settings = QueueSettings.newBuilder().setBackoff(ProtoTimes.duration(0));
         Stream.of(values()).forEach(one -> one.reset(settings));
-        return settings.clearShareConfigs().build();
+        return settings.clearShareConfigs().clearPaused().build();
     }
 
     static boolean anyIsSet(QueueSettings settings) {
@@ -97,6 +98,11 @@ enum GroupConfigKey {
 
     String key() {
         return key;
+    }
+
+    /// A key that Kafka lacks is listed only while it is set.
+    boolean isListed(QueueSettings settings) {
+        return this != PAUSED || isSet(settings);
     }
 
     private boolean isSet(QueueSettings settings) {
@@ -114,6 +120,7 @@ enum GroupConfigKey {
                 settings.getIsolation() == Isolation.ISOLATION_READ_COMMITTED ? "read_committed" : defaultValue;
             case LOCK_DURATION -> Long.toString(ProtoTimes.millis(settings.getLease()));
             case DELIVERY_LIMIT -> Integer.toString(settings.getMaxAttempts());
+            case PAUSED -> Boolean.toString(settings.getPaused());
             case DEAD_TOPIC -> settings.getDeadTopic();
             case RENEW, SESSION_TIMEOUT, HEARTBEAT_INTERVAL, COPY_RECORD, RECORD_LOCKS, ASSIGNMENT_INTERVAL ->
                 storedOrDefault(settings);
@@ -156,6 +163,8 @@ enum GroupConfigKey {
                                 : Isolation.ISOLATION_READ_COMMITTED);
             case LOCK_DURATION -> settings.setLease(ProtoTimes.duration(Long.parseLong(value)));
             case DELIVERY_LIMIT -> settings.setMaxAttempts(Integer.parseInt(value));
+            // A stored text would outlast a resume over gRPC.
+            case PAUSED -> settings.setPaused(Boolean.parseBoolean(value)).removeShareConfigs(key);
             case DEAD_TOPIC -> settings.setDeadTopic(value);
             case RENEW, SESSION_TIMEOUT, HEARTBEAT_INTERVAL, COPY_RECORD, RECORD_LOCKS, ASSIGNMENT_INTERVAL -> {}
         }
@@ -180,7 +189,7 @@ enum GroupConfigKey {
             case OFFSET_RESET ->
                 agoMillis(text).isPresent() ? text : oneOf(text, "latest", "earliest", BY_DURATION + "PT1H");
             case ISOLATION -> oneOf(text, "read_uncommitted", "read_committed");
-            case RENEW, COPY_RECORD -> oneOf(text.toLowerCase(Locale.ROOT), "true", "false");
+            case RENEW, COPY_RECORD, PAUSED -> oneOf(text.toLowerCase(Locale.ROOT), "true", "false");
             case LOCK_DURATION -> between(text, 1_000, QueueLimits.LEASE_MILLIS_MAX);
             case DELIVERY_LIMIT -> between(text, 1, QueueLimits.ATTEMPTS_MAX);
             case SESSION_TIMEOUT, HEARTBEAT_INTERVAL -> between(text, 100, TIMEOUT_MILLIS_MAX);

@@ -39,6 +39,7 @@ public final class GroupConfigs {
     public List<DescribeConfigsResourceResult> describe(String group) {
         var settings = view(group).settings();
         return Stream.of(GroupConfigKey.values())
+                .filter(key -> key.isListed(settings))
                 .map(key -> key.describe(settings))
                 .toList();
     }

@@ -42,6 +42,7 @@ record QueueView(Kind kind, QueueSettings settings, Set<String> topics, Set<Topi
         };
         var ready = queue.getPartitionsList().stream()
                 .filter(partition -> !queue.getFull()
+                        && !summary.getPaused()
                         && !partition.hasProblem()
                         && partition.getFigures().getReady() > 0)
                 .flatMap(partition -> image

@@ -58,7 +58,11 @@ public final class QueueCauses {
                     job.getOffset(),
                     job.getWaitingJobs()));
         }
-        if (jobs.getReady() > 0 && jobs.getLeased() == 0 && queue.getSummary().getIdleWorkers() == 0) {
+        if (queue.getSummary().getPaused()) {
+            findings.add(new QueueFinding.Paused(name));
+        } else if (jobs.getReady() > 0
+                && jobs.getLeased() == 0
+                && queue.getSummary().getIdleWorkers() == 0) {
             findings.add(new QueueFinding.WithoutWorkers(name, jobs.getReady()));
         } else if (isOld && jobs.getLeased() > 0) {
             var workers = queue.getWorkersList().stream()
@@ -82,8 +86,10 @@ public final class QueueCauses {
         if (dead > 0) {
             findings.add(new QueueFinding.DeadJobs(name, dead, topic));
         }
-        if (jobs.getGone() > 0) {
-            findings.add(new QueueFinding.GoneJobs(name, jobs.getGone()));
+        long lost =
+                jobs.getGone() - jobs.getGoneBy().getSeek() - jobs.getGoneBy().getOperator();
+        if (lost > 0) {
+            findings.add(new QueueFinding.GoneJobs(name, lost));
         }
     }
 }

@@ -19,6 +19,8 @@ public sealed interface QueueFinding extends Finding {
     /// @param byMemory true if the queue is out of memory, false if it has reached `openMax`
     record Full(String queue, int openMax, boolean byMemory) implements QueueFinding {}
 
+    record Paused(String queue) implements QueueFinding {}
+
     /// Jobs are ready, and no worker holds one or waits for one.
     record WithoutWorkers(String queue, long ready) implements QueueFinding {}
 

@@ -28,6 +28,7 @@ final class QueueWords {
             case QueueFinding.Unreadable unreadable -> words.unreadable(unreadable);
             case QueueFinding.Full full -> words.full(full);
             case QueueFinding.WithoutWorkers idle -> words.withoutWorkers(idle);
+            case QueueFinding.Paused _ -> words.paused();
             case QueueFinding.Behind behind -> words.behind(behind);
             case QueueFinding.Retrying retrying -> words.retrying(retrying);
             case QueueFinding.BlockedKey key -> words.blocked(key);
@@ -68,7 +69,7 @@ final class QueueWords {
                 FindingKind.FINDING_KIND_QUEUE_PARTITION_UNREADABLE,
                 "cannot read " + partition,
                 finding.message(),
-                "Repair the partition, or seek past a damaged job. The jobs of other partitions go on.",
+                "Repair the partition, or skip a damaged job with weirlog queue drop. The jobs of other partitions go on.",
                 Commands.weirlog("explain partition", partition.topic(), partition.partition()));
     }
 
@@ -94,6 +95,15 @@ final class QueueWords {
                 "has " + Words.count(idle.ready(), "ready job") + " and no worker",
                 "No worker holds a job or waits for one.",
                 "Start a worker, for instance with weirlog queue work.",
+                describe());
+    }
+
+    private FindingText paused() {
+        return text(
+                FindingKind.FINDING_KIND_QUEUE_PAUSED,
+                "is paused, and hands out no jobs",
+                "An operator has paused it. Retention still applies to its jobs.",
+                "Resume it with weirlog queue resume when the workers are ready.",
                 describe());
     }
 

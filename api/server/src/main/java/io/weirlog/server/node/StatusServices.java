@@ -40,6 +40,7 @@ import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.server.status.VitalsReader;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Wires a broker's measurements, the quotas that rest on them, and its reports about itself and the cluster.
 final class StatusServices implements BrokerPart {
@@ -88,11 +89,14 @@ final class StatusServices implements BrokerPart {
                         new BalanceCalls(broker.identity, broker.fanOut), metadata.liveConfig(), broker.executor));
         var queues = coordinators.queues.api(
                 new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedJobs));
+        var ports = OpenPorts.notices(broker.config);
         var cluster = new ClusterApi(
                 broker.facts,
                 metadata.requests(),
                 snapshots,
-                OpenPorts.notices(broker.config),
+                () -> queues.notices()
+                        .thenApply(more ->
+                                Stream.concat(ports.stream(), more.stream()).toList()),
                 observations,
                 broker.executor);
         var explain = new ExplainApi(

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Totals are gauges: they belong to the queue, and move to another broker with its coordinator.
 public final class QueueMeters implements AutoCloseable {
-    /// Limits the queues with metrics, since each has 13 series. The queues with the oldest jobs are kept.
+    /// Limits the queues with metrics, since each has 14 series. The queues with the oldest jobs are kept.
     private static final int QUEUES_MAX = 500;
 
     private static final Comparator<QueueDescription> OLDEST_FIRST = Comparator.comparingLong(
@@ -152,7 +152,9 @@ public final class QueueMeters implements AutoCloseable {
                 "dead",
                 totals.dead(),
                 "gone",
-                totals.gone(),
+                totals.gone() - totals.goneBy().onPurpose(),
+                "dropped",
+                totals.goneBy().onPurpose(),
                 "retried",
                 totals.retried(),
                 "expired",

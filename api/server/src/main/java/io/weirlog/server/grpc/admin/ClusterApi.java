@@ -59,6 +59,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// `weirlog.v1.ClusterService`.
@@ -71,20 +72,20 @@ public final class ClusterApi {
     private final Controllers controllers;
     private final MetadataRequests requests;
     private final Snapshots snapshots;
-    private final List<String> notices;
+    private final Supplier<CompletableFuture<List<String>>> notices;
     private final HistoryCalls history;
     private final ObservationCalls observations;
     private final TopicScrubs scrubs;
     private final ArchiveRepairs archiveRepairs;
     private final DirectoryCalls directories;
 
-    /// @param notices messages about this node for health reports
+    /// @param notices messages about this node and the queues, for health reports
     /// @param executor runs blocking tasks
     public ClusterApi(
             NodeFacts facts,
             MetadataClient metadata,
             Snapshots snapshots,
-            List<String> notices,
+            Supplier<CompletableFuture<List<String>>> notices,
             BrokerObservations observations,
             Executor executor) {
         this.facts = facts;
@@ -92,7 +93,7 @@ public final class ClusterApi {
         this.controllers = snapshots.controllers();
         this.requests = new MetadataRequests(metadata, executor);
         this.snapshots = snapshots;
-        this.notices = List.copyOf(notices);
+        this.notices = notices;
         this.history = new HistoryCalls(topics, observations);
         this.observations = new ObservationCalls(topics, observations);
         this.directories = new DirectoryCalls(topics, observations, requests);
@@ -195,10 +196,10 @@ public final class ClusterApi {
 
     private CompletableFuture<CheckHealthResponse> checkHealth() {
         var leaderless = LeaderlessPartitions.in(topics.image(), ClusterHealth.EXPLAINED_MAX);
-        return snapshots.takeWithLiveNodes(leaderless).thenApply(this::health);
+        return snapshots.takeWithLiveNodes(leaderless).thenCombine(notices.get(), ClusterApi::health);
     }
 
-    private CheckHealthResponse health(Snapshot snapshot) {
+    private static CheckHealthResponse health(Snapshot snapshot, List<String> notices) {
         var answer = CheckHealthResponse.newBuilder()
                 .addAllProblems(ClusterHealth.problems(snapshot, Instant.now()))
                 .addAllNotices(notices)

@@ -8,7 +8,6 @@ import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueueProblems;
@@ -37,6 +36,7 @@ import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -81,9 +81,7 @@ public final class QueueApi {
                 .async(QueueServiceGrpc.getListQueuesMethod(), this::listQueues)
                 .async(QueueServiceGrpc.getSeekQueueMethod(), request -> queues.seek(request, readCheck()))
                 .async(QueueServiceGrpc.getKickQueueMethod(), this::kickQueue)
-                .async(
-                        QueueServiceGrpc.getControlQueueMethod(),
-                        _ -> ProblemException.failed(ServerProblems.unsupported("this broker cannot control queues")))
+                .async(QueueServiceGrpc.getControlQueueMethod(), queues.controls()::control)
                 .async(QueueServiceGrpc.getDeleteQueueMethod(), request -> queues.delete(request.getQueue()))
                 .build();
     }
@@ -177,6 +175,13 @@ public final class QueueApi {
             SettingsMessages.decode(queue).deadTopic().ifPresent(read);
             return queues.kick(request);
         });
+    }
+
+    /// Returns the notices of a health report, about the queues that the caller of the current call may describe.
+    public CompletableFuture<List<String>> notices() {
+        return QueuesTopic.in(topics.image()).isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : QueueNotices.ofHealth(this::listQueues);
     }
 
     private static Consumer<String> readCheck() {

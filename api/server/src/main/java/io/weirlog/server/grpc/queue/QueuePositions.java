@@ -18,6 +18,7 @@ import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListedOffset;
+import io.weirlog.v1.QueueFigures;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.StartPosition;
@@ -163,15 +164,20 @@ final class QueuePositions {
                 } else if (more > 0) {
                     partition.setEndOffset(listed.get(i).getOffset());
                     if (partition.hasStartOffset() && !partition.getOfDeadTopic()) {
-                        partition
-                                .getFiguresBuilder()
-                                .setReady(partition.getFigures().getReady() + more);
-                        figures.setReady(figures.getReady() + more);
+                        addUnread(partition.getFiguresBuilder(), more);
+                        addUnread(figures, more);
                     }
                 }
             }
             return response.build();
         });
+    }
+
+    private static void addUnread(QueueFigures.Builder figures, long jobs) {
+        figures.setReady(figures.getReady() + jobs);
+        if (figures.hasPut()) {
+            figures.setPut(figures.getPut() + jobs);
+        }
     }
 
     /// Looks up the offsets. A timestamp after the last record resolves to the log's end, which is looked up first so

@@ -27,8 +27,14 @@ final class QueueResponses {
     static QueueSummary summary(QueueDescription queue, Leader coordinator) {
         var summary = QueueSummary.newBuilder()
                 .setQueue(queue.name())
-                .setFigures(figures(queue.backlog(), queue.totals(), queue.oldestMillis())
+                .setFigures(figures(queue.backlog(), queue.totals(), queue.oldestMillis(), queue.hasControls())
+                        .setSuspects(queue.partitions().stream()
+                                .mapToLong(QueueDescription.Partition::suspects)
+                                .sum())
                         .setDeadLetters(queue.deadLetters()))
+                .setPaused(queue.settings().paused())
+                .setDropsDeadJobs(queue.settings().deadTopic().isEmpty()
+                        && !queue.settings().topics().isEmpty())
                 .setIdleWorkers(queue.waitingTakes())
                 .setCoordinator(coordinator);
         queue.settings()
@@ -46,7 +52,7 @@ final class QueueResponses {
                 .setMemoryFull(queue.full().equals(Optional.of(QueueDescription.Limit.MEMORY)))
                 .setMemoryBytes(queue.memoryBytes())
                 .addAllMissingTopics(queue.missingTopics());
-        queue.partitions().forEach(partition -> response.addPartitions(partition(partition)));
+        queue.partitions().forEach(partition -> response.addPartitions(partition(partition, queue.hasControls())));
         queue.holders()
                 .forEach(holder -> response.addWorkers(
                         QueueWorker.newBuilder().setName(holder.name()).setLeased(holder.leased())));
@@ -59,7 +65,7 @@ final class QueueResponses {
         return response.build();
     }
 
-    private static QueuePartition partition(QueueDescription.Partition one) {
+    private static QueuePartition partition(QueueDescription.Partition one, boolean withBooks) {
         var message = QueuePartition.newBuilder()
                 .setTopic(one.topic())
                 .setTopicId(Uuids.bytes(one.partition().topicId()))
@@ -68,7 +74,8 @@ final class QueueResponses {
                 .setFirstOffset(one.began())
                 .setForbidden(one.forbidden())
                 .setOpenJobs(one.backlog().open())
-                .setFigures(figures(one.backlog(), one.totals(), one.oldestMillis()));
+                .setFigures(figures(one.backlog(), one.totals(), one.oldestMillis(), withBooks)
+                        .setSuspects(one.suspects()));
         one.start().ifPresent(offset -> message.setStartOffset(offset.value()));
         one.cursor().ifPresent(offset -> message.setNextOffset(offset.value()));
         one.epoch().ifPresent(epoch -> message.setLastLeaderEpoch(epoch.value()));
@@ -81,7 +88,7 @@ final class QueueResponses {
     }
 
     private static QueueFigures.Builder figures(
-            QueueDescription.Backlog backlog, Totals totals, OptionalLong oldestMillis) {
+            QueueDescription.Backlog backlog, Totals totals, OptionalLong oldestMillis, boolean withBooks) {
         var figures = QueueFigures.newBuilder()
                 .setReady(backlog.unread() + backlog.ready())
                 .setLeased(backlog.leased() + backlog.pending())
@@ -95,6 +102,18 @@ final class QueueResponses {
                 .setRetried(totals.retried())
                 .setExpired(totals.expired());
         age(oldestMillis).ifPresent(figures::setOldestAge);
+        if (withBooks) {
+            var intake = totals.intake();
+            var gone = totals.goneBy();
+            figures.setPut(intake.put()).setRepeated(intake.repeated()).setKicked(intake.kicked());
+            figures.getGoneByBuilder()
+                    .setRetention(gone.retention())
+                    .setCompaction(gone.compaction())
+                    .setSeek(gone.seek())
+                    .setOperator(gone.operator())
+                    .setTruncation(gone.truncation())
+                    .setDeletion(gone.deletion());
+        }
         return figures;
     }
 

@@ -8,6 +8,7 @@ import io.weirlog.internal.v1.ChangeQueueResponse;
 import io.weirlog.internal.v1.HoldReceiptsRequest;
 import io.weirlog.internal.v1.SettleHeldRequest;
 import io.weirlog.internal.v1.SettleRangesRequest;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.group.OffsetsTopic;
@@ -105,14 +106,18 @@ final class RoutedQueues implements Queues {
     /// @param check runs last before the queue is created, and may throw a [ProblemException]
     CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, String user, Runnable check) {
         var queue = request.getQueue();
-        var change = SettingsMessages.asChange(request);
-        var message = change(queue).setCreate(change).setUser(user);
+        var given = SettingsMessages.asChange(request);
+        var message = change(queue).setUser(user);
         return topics.newest()
                 .thenCompose(_ -> {
                     ProblemException.throwIfPresent(calls.refusal(queue));
                     if (request.hasRequestId()) {
                         message.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
                     }
+                    var change = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
+                            ? SettingsMessages.withPatience(given)
+                            : given;
+                    message.setCreate(change);
                     var settings = changed(change, QueueSettings.DEFAULT);
                     return refuseGroup(queue)
                             .thenRun(check)
@@ -121,6 +126,8 @@ final class RoutedQueues implements Queues {
                 .thenCompose(
                         offsets -> calls.create(message.addAllOffsets(offsets).build()))
                 .thenApply(done -> CreateQueueResponse.newBuilder()
+                        .addAllWarnings(QueueNotices.warnings(
+                                queue, request.getSettings().getDeadTopic().isEmpty()))
                         .setCoordinator(done.getCoordinator())
                         .build());
     }
@@ -171,15 +178,22 @@ final class RoutedQueues implements Queues {
                                 .addAllOffsets(offsets)
                                 .build()))
                 .thenApply(done -> AlterQueueResponse.newBuilder()
+                        .addAllWarnings(QueueNotices.warnings(
+                                request.getQueue(),
+                                request.getSettings().hasDeadTopic()
+                                        && request.getSettings().getDeadTopic().isEmpty()))
                         .setCoordinator(done.getCoordinator())
                         .build());
     }
 
     /// Validates early, so that a refused request creates no topic.
-    private static QueueSettings changed(AlterQueueRequest change, QueueSettings before) {
+    private QueueSettings changed(AlterQueueRequest change, QueueSettings before) {
         SettingsMessages.check(change);
         var after = SettingsMessages.apply(change, before);
         ProblemException.throwIfPresent(after.problem().map(ServerProblems::invalidRequest));
+        if (after.needsControls() && !before.needsControls()) {
+            QueueControls.requireLevel(topics.image());
+        }
         return after;
     }
 
@@ -208,19 +222,22 @@ final class RoutedQueues implements Queues {
     /// @param check gets each topic that is moved, and may throw a [ProblemException]
     CompletableFuture<SeekQueueResponse> seek(SeekQueueRequest request, Consumer<String> check) {
         return describe(request.getQueue())
-                .thenCompose(queue -> positions.seek(queue, request.getSeeksList(), check))
-                .thenCompose(found -> {
-                    var response = SeekQueueResponse.newBuilder()
-                            .setCoordinator(QueuesTopic.coordinator(request.getQueue(), topics));
-                    var message = change(request.getQueue()).setSeek(true);
-                    for (var one : found) {
-                        response.addPositions(one.position());
-                        message.addOffsets(one.offset());
-                    }
-                    return request.getValidateOnly() || found.isEmpty()
-                            ? CompletableFuture.completedFuture(response.build())
-                            : calls.call(QueueRpcs.CHANGE, message.build()).thenApply(_ -> response.build());
-                });
+                .thenCompose(queue -> positions
+                        .seek(queue, request.getSeeksList(), check)
+                        .thenCompose(found -> {
+                            var response = SeekQueueResponse.newBuilder()
+                                    .setCoordinator(QueuesTopic.coordinator(request.getQueue(), topics));
+                            var message = change(request.getQueue()).setSeek(true);
+                            for (var one : found) {
+                                response.addPositions(one.position());
+                                message.addOffsets(one.offset());
+                            }
+                            response.setDroppedJobs(QueueControls.skippedJobs(queue, response.getPositionsList()));
+                            return request.getValidateOnly() || found.isEmpty()
+                                    ? CompletableFuture.completedFuture(response.build())
+                                    : calls.call(QueueRpcs.CHANGE, message.build())
+                                            .thenApply(_ -> response.build());
+                        }));
     }
 
     @Override
@@ -244,7 +261,11 @@ final class RoutedQueues implements Queues {
                         .build());
     }
 
-    private static ChangeQueueRequest.Builder change(String queue) {
+    QueueControls controls() {
+        return new QueueControls(topics, calls, this);
+    }
+
+    static ChangeQueueRequest.Builder change(String queue) {
         return ChangeQueueRequest.newBuilder().setQueue(queue).setRequestId(Uuids.bytes(UUID.randomUUID()));
     }
 }

@@ -75,6 +75,9 @@ final class SettingsMessages {
         return before.toBuilder()
                 .topics(topics)
                 .labels(labels)
+                .paused(given.hasPaused() ? given.getPaused() : before.paused())
+                .crashesMax(given.hasMaxCrashes() ? given.getMaxCrashes() : before.crashesMax())
+                .jitter(given.hasJitter() ? given.getJitter() : before.jitter() && !namesBackoff(given))
                 .start(start(given).orElse(before.start()))
                 .leaseMillis(given.hasLease() ? ProtoTimes.millis(given.getLease()) : before.leaseMillis())
                 .attemptsMax(given.hasMaxAttempts() ? given.getMaxAttempts() : before.attemptsMax())
@@ -94,6 +97,28 @@ final class SettingsMessages {
                                 ? Optional.of(given.getDeadTopic()).filter(name -> !name.isEmpty())
                                 : before.deadTopic())
                 .build();
+    }
+
+    private static boolean namesBackoff(io.weirlog.v1.QueueSettings given) {
+        return given.hasBackoff() || given.hasMaxBackoff();
+    }
+
+    /// Adds the defaults of feature level 4 to the settings of a new queue. A request that limits the attempts itself,
+    /// as Kafka's port and a restore do, keeps the earlier defaults.
+    static AlterQueueRequest withPatience(AlterQueueRequest creation) {
+        var given = creation.getSettings();
+        if (given.hasMaxAttempts()) {
+            return creation;
+        }
+        var patient = QueueSettings.PATIENT;
+        var settings = io.weirlog.v1.QueueSettings.newBuilder()
+                .setMaxAttempts(patient.attemptsMax())
+                .setMaxCrashes(patient.crashesMax());
+        if (!namesBackoff(given)) {
+            settings.setMaxBackoff(ProtoTimes.duration(patient.backoffMillisMax()))
+                    .setJitter(patient.jitter());
+        }
+        return creation.toBuilder().setSettings(settings.mergeFrom(given)).build();
     }
 
     private static Optional<Start> start(io.weirlog.v1.QueueSettings given) {
@@ -129,6 +154,15 @@ final class SettingsMessages {
                 .setIsolation(isolation(settings))
                 .setDeadTopic(settings.deadTopic().orElse(""))
                 .putAllShareConfigs(settings.labels());
+        if (settings.paused()) {
+            message.setPaused(true);
+        }
+        if (settings.crashesMax() > 0) {
+            message.setMaxCrashes(settings.crashesMax());
+        }
+        if (settings.jitter()) {
+            message.setJitter(true);
+        }
         return settings.start() instanceof Start.Ago(var millis)
                 ? message.setStartAgo(ProtoTimes.duration(millis)).build()
                 : message.setStart(position(settings.start())).build();

@@ -17,12 +17,14 @@ import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.AlterQuotaRequest;
+import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobReceipts;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.QuotaSubject;
@@ -74,6 +76,11 @@ class QueueRightsTest {
             for (var call : List.<Executable>of(
                     queue::takeOne,
                     () -> queue.done(held),
+                    () -> queue.stub()
+                            .controlQueue(ControlQueueRequest.newBuilder()
+                                    .setQueue("mail")
+                                    .setDropJob(QueuePosition.newBuilder().setTopic("mail"))
+                                    .build()),
                     () -> finishByWrite(queue, held),
                     () -> queue.alter(AlterQueueRequest.newBuilder()
                             .setSettings(TestQueue.settings().setDeadTopic("own"))),

@@ -1,0 +1,144 @@
+package io.weirlog.coordinator.queue;
+
+import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
+import static io.weirlog.coordinator.queue.QueueBench.put;
+import static io.weirlog.coordinator.queue.QueueBench.settings;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.QueueRequest.Action;
+import io.weirlog.coordinator.queue.Totals.GoneBy;
+import io.weirlog.coordinator.queue.Totals.Intake;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/// Each way in which jobs leave a queue unfinished, or enter it again.
+class BooksTest {
+    private static final Verdict IN_AN_HOUR = new Verdict.Retry(OptionalLong.of(3_600_000), "");
+
+    private final QueueBench bench = new QueueBench();
+
+    /// Begins below feature level 4. Jobs 0 and 1 are done, 2 to 9 wait for a retry, and 10 to 19 are unread.
+    BooksTest() {
+        bench.create(settings());
+        put(bench.mail, 20);
+        work(2, Verdict.DONE);
+        work(8, IN_AN_HOUR);
+        bench.raise();
+    }
+
+    private String work(int jobs, Verdict verdict) {
+        var ranges = bench.take(jobs);
+        ranges.forEach(range -> bench.settle(range.settle(verdict)));
+        return bench.text(ranges);
+    }
+
+    private void seek(long offset) {
+        bench.ask(new QueueRequest.Seek(
+                QUEUE, bench.id(), Map.of(bench.mail.id, new Start.At(new Offset(offset))), Optional.empty()));
+    }
+
+    private QueueRequest dropping(long offset) {
+        return new QueueRequest.Control(QUEUE, bench.id(), new Action.DropJob(bench.mail.id, new Offset(offset)));
+    }
+
+    private void assertBooks(long put, long repeated, GoneBy gone) {
+        bench.reload();
+        var queue = bench.describe();
+        assertEquals(new Intake(put, repeated, 0), queue.totals().intake());
+        assertEquals(gone, queue.totals().goneBy());
+        assertEquals(put + repeated, queue.backlog().lag() + queue.totals().finished());
+    }
+
+    @Test
+    void aSeekCountsTheOpenAndUnreadJobsThatItSkips() {
+        seek(5);
+        assertBooks(20, 0, new GoneBy(0, 0, 3, 0, 0, 0));
+        seek(11);
+        assertBooks(20, 0, new GoneBy(0, 0, 9, 0, 0, 0));
+    }
+
+    @Test
+    void aSeekBackRepeatsOnlyFinishedJobsAndNoMarkers() {
+        bench.mail.append(SimPartition.Kind.UNDECIDED, new long[3]);
+        bench.mail.endTransaction(SimPartition.Kind.COMMITTED);
+        work(100, Verdict.DONE);
+        seek(0);
+        assertBooks(23, 15, GoneBy.ZERO);
+        put(bench.mail, 1);
+        work(100, Verdict.DONE);
+        assertBooks(24, 15, GoneBy.ZERO);
+    }
+
+    @Test
+    void aDropTakesOneJobInAnyStateAndCanBeRepeated() {
+        var leased = bench.take(1).getFirst();
+        for (long offset : List.of(5L, 10L, 11L, 13L, 15L)) {
+            var drop = dropping(offset);
+            assertEquals(new QueueReply.Controlled(1), bench.ask(drop));
+            bench.reload();
+            assertEquals(new QueueReply.Controlled(1), bench.ask(drop));
+            assertEquals(new QueueReply.Controlled(0), bench.ask(dropping(offset)));
+        }
+        assertEquals(Settlement.Outcome.ALREADY_SETTLED, bench.settle(leased.settle(Verdict.DONE)));
+        assertEquals("mail 12-13", work(1, Verdict.DONE));
+        assertEquals("mail 14-15", work(1, Verdict.DONE));
+        assertEquals("mail 16-20", work(100, Verdict.DONE));
+        assertEquals(7, bench.describe().backlog().waiting());
+        assertBooks(20, 0, new GoneBy(0, 0, 0, 5, 0, 0));
+    }
+
+    @Test
+    void aJobThatCannotBeOfferedCanBeDropped() {
+        bench.silent.add(bench.mail);
+        bench.reload();
+        bench.ask(new QueueRequest.Offered(bench.lastDemand(bench.mail), new Offer.Failed("the checksum is wrong")));
+        bench.ask(dropping(10));
+        assertEquals(new Start.At(new Offset(11)), bench.lastDemand(bench.mail).from());
+        bench.silent.clear();
+        assertBooks(20, 0, new GoneBy(0, 0, 0, 1, 0, 0));
+    }
+
+    @Test
+    void dropsOfUnreadJobsAreBounded() {
+        put(bench.mail, 200);
+        for (int i = 0; i < JobControls.MARKS_MAX; i++) {
+            assertEquals(new QueueReply.Controlled(1), bench.ask(dropping(20 + i)));
+        }
+        assertEquals(QueueError.INVALID_REQUEST, bench.error(dropping(200)));
+    }
+
+    @Test
+    void retentionAndDeletionHaveTheirOwnCounts() {
+        bench.mail.deleteBefore(12);
+        assertBooks(20, 0, new GoneBy(10, 0, 0, 0, 0, 0));
+        bench.topics.delete("mail");
+        bench.announceTopics();
+        assertBooks(20, 0, new GoneBy(10, 0, 0, 0, 0, 8));
+    }
+
+    @Test
+    void truncatedJobsStayAmongThoseThatWerePut() {
+        bench.mail.elect(6, 0);
+        put(bench.mail, 3);
+        assertBooks(23, 0, new GoneBy(0, 0, 0, 0, 14, 0));
+    }
+
+    @Test
+    void aLeasedJobThatIsMissingWithinTheLogWasCompacted() {
+        work(2, Verdict.GONE);
+        put(bench.mail, 1);
+        put(bench.mail, 1);
+        assertBooks(22, 0, new GoneBy(0, 2, 0, 0, 0, 0));
+    }
+
+    @Test
+    void theRemovalOfATopicCountsItsUnfinishedJobs() {
+        bench.ask(new QueueRequest.Alter(
+                QUEUE, bench.id(), old -> old.toBuilder().topics(Map.of()).build(), Map.of()));
+        assertBooks(20, 0, new GoneBy(0, 0, 0, 18, 0, 0));
+    }
+}

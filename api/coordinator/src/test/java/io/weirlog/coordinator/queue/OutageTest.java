@@ -1,0 +1,145 @@
+package io.weirlog.coordinator.queue;
+
+import static io.weirlog.coordinator.queue.QueueBench.QUEUE;
+import static io.weirlog.coordinator.queue.QueueBench.put;
+import static io.weirlog.coordinator.queue.QueueBench.settings;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.QueueRequest.Action;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/// Reported failures, crashes and hung handlers, in simulated time.
+class OutageTest {
+    private static final Verdict FAILED = new Verdict.Retry(OptionalLong.empty(), "the database is down");
+    private static final int BATCH = 500;
+    private static final int OUTAGE_SECONDS = 600;
+
+    private final QueueBench bench = new QueueBench();
+
+    private void createWithDefaults() {
+        bench.raise();
+        bench.create(QueueSettings.PATIENT.toBuilder().topics(Map.of("mail", 0)));
+    }
+
+    /// The workers manage one take in each second, whatever its size.
+    private void workOneSecond(Verdict verdict) {
+        bench.take(BATCH).forEach(range -> bench.settle(range.settle(verdict)));
+        bench.pass(1000);
+    }
+
+    private int secondsToDrain() {
+        int seconds = 0;
+        for (; bench.describe().backlog().lag() > 0 && seconds < OUTAGE_SECONDS; seconds++) {
+            workOneSecond(Verdict.DONE);
+        }
+        return seconds;
+    }
+
+    @Test
+    void tenMinutesOfFailuresKillNoJobAndTheBacklogDrainsAtHalfTheRateOrMore() {
+        createWithDefaults();
+        int jobs = 50 * OUTAGE_SECONDS;
+        put(bench.mail, jobs);
+        int normalSeconds = secondsToDrain();
+        for (int second = 0; second < OUTAGE_SECONDS; second++) {
+            put(bench.mail, jobs / OUTAGE_SECONDS);
+            workOneSecond(FAILED);
+        }
+        int seconds = secondsToDrain();
+        var totals = bench.describe().totals();
+        System.out.printf(
+                "outage of %d s: %d jobs, %d failed attempts, %d dead; drained in %d s, normally in %d s%n",
+                OUTAGE_SECONDS, jobs, totals.retried(), totals.dead(), seconds, normalSeconds);
+        assertEquals(List.of(2L * jobs, 0L), List.of(totals.done(), totals.dead()));
+        assertTrue(seconds <= 2 * normalSeconds);
+    }
+
+    @Test
+    void aJobThatAlwaysFailsLivesForHoursAndEachWaitIsAMinuteAtMost() {
+        createWithDefaults();
+        put(bench.mail, 1);
+        long seconds = 0;
+        while (bench.describe().totals().dead() == 0) {
+            var take = bench.send(bench.taking(1, 60_001));
+            for (; bench.reply(take).isEmpty(); seconds++) {
+                bench.pass(1000);
+            }
+            bench.settle(bench.ranges(take).getFirst().settle(FAILED));
+        }
+        assertEquals(4, Math.round(seconds / 3600.0));
+    }
+
+    @Test
+    void jobsThatFailedOneByOneReturnAsOneRange() {
+        bench.raise();
+        bench.create(settings());
+        put(bench.mail, BATCH);
+        for (int attempt = 1; attempt <= 4; attempt++) {
+            var ranges = bench.take(BATCH);
+            assertEquals("mail 0-500", bench.text(ranges));
+            for (int offset = 0; offset < BATCH; offset++) {
+                bench.settle(
+                        ranges.getFirst().receipt(QUEUE, new Offset(offset)).settle(FAILED));
+            }
+            bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.RetryAll()));
+        }
+    }
+
+    @Test
+    void jitterSpreadsTakesAndKeepsTheJobsOfOneTogether() {
+        var waits = new TreeSet<Long>();
+        for (int takes = 0; takes < 100; takes++) {
+            var take = bench.id();
+            waits.add(Attempts.backoffMillis(QueueSettings.PATIENT, 20, take, 0));
+            long dueTimes = LongStream.range(0, BATCH)
+                    .map(now -> now + Attempts.backoffMillis(QueueSettings.PATIENT, 20, take, now))
+                    .distinct()
+                    .count();
+            assertTrue(dueTimes <= 2);
+        }
+        assertEquals(
+                List.of(3L, 4L, 5L),
+                waits.stream().map(millis -> (millis - 1) / 10_000).distinct().toList());
+    }
+
+    @Test
+    void aJobThatCrashesItsWorkerDiesAloneAfterFiveCrashes() {
+        createWithDefaults();
+        put(bench.mail, 1000);
+        int crashes = 0;
+        for (var taken = bench.take(17); !taken.isEmpty(); taken = bench.take(17)) {
+            if (taken.getFirst().start().equals(Offset.ZERO)) {
+                assertEquals(crashes++ > 0, taken.getFirst().suspect());
+                bench.pass(QueueSettings.PATIENT.leaseMillis());
+                bench.reload();
+            } else {
+                taken.forEach(range -> bench.settle(range.settle(Verdict.DONE)));
+            }
+        }
+        var totals = bench.describe().totals();
+        assertEquals(5, crashes);
+        assertEquals(List.of(999L, 1L), List.of(totals.done(), totals.dead()));
+    }
+
+    @Test
+    void aNewCoordinatorKnowsHowLongAJobWasHeld() {
+        createWithDefaults();
+        put(bench.mail, 1);
+        var extension =
+                bench.take(1).getFirst().settle(new Verdict.Extend(OptionalLong.empty(), OptionalLong.of(50_000)));
+        for (var expected : List.of(Settlement.Outcome.SETTLED, Settlement.Outcome.SETTLED, Settlement.Outcome.STALE)) {
+            bench.pass(20_000);
+            bench.reload();
+            assertEquals(expected, bench.settle(extension));
+        }
+        bench.pass(QueueSettings.PATIENT.leaseMillis());
+        assertEquals(2, bench.take(1).getFirst().attempt());
+    }
+}

@@ -1,0 +1,117 @@
+package io.weirlog.server.grpc.queue;
+
+import io.weirlog.internal.v1.ChangeQueueRequest;
+import io.weirlog.internal.v1.JobOffset;
+import io.weirlog.internal.v1.JobPartition;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.LeaseMessages;
+import io.weirlog.server.queue.Queues;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ControlQueueRequest;
+import io.weirlog.v1.ControlQueueResponse;
+import io.weirlog.v1.DescribeQueueResponse;
+import io.weirlog.v1.QueuePartition;
+import io.weirlog.v1.QueuePosition;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/// Brings an operator's actions to the coordinator of their queue.
+final class QueueControls {
+    private final TopicLookup topics;
+    private final QueueCalls calls;
+    private final Queues queues;
+
+    QueueControls(TopicLookup topics, QueueCalls calls, Queues queues) {
+        this.topics = topics;
+        this.calls = calls;
+        this.queues = queues;
+    }
+
+    static void requireLevel(MetadataImage image) {
+        if (!Feature.QUEUE_CONTROLS.isIn(image.featureLevel())) {
+            throw new ProblemException(ServerProblems.unsupported(
+                    "this request needs feature level %d, and the cluster is at %d: run weirlog cluster upgrade"
+                            .formatted(Feature.QUEUE_CONTROLS.since(), image.featureLevel())));
+        }
+    }
+
+    CompletableFuture<ControlQueueResponse> control(ControlQueueRequest request) {
+        // A pause must not depend on the controllers, so they are asked only before a refusal.
+        CompletableFuture<?> level = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
+                ? CompletableFuture.completedFuture(true)
+                : topics.newest().thenRun(() -> requireLevel(topics.image()));
+        return level.thenCompose(_ -> change(request))
+                .thenCompose(change -> calls.call(QueueRpcs.CHANGE, change.build()))
+                .thenApply(done -> ControlQueueResponse.newBuilder()
+                        .setJobs(done.getJobs())
+                        .setCoordinator(done.getCoordinator())
+                        .build());
+    }
+
+    private CompletableFuture<ChangeQueueRequest.Builder> change(ControlQueueRequest request) {
+        var change = RoutedQueues.change(request.getQueue());
+        if (request.hasRequestId()) {
+            change.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
+        }
+        return switch (request.getActionCase()) {
+            case PAUSE, RESUME -> CompletableFuture.completedFuture(change.setSetPaused(request.hasPause()));
+            case RETRY_ALL -> CompletableFuture.completedFuture(change.setRetryAll(true));
+            case DROP_JOB -> find(request.getQueue(), request.getDropJob()).thenApply(change::setDropJob);
+            case RETRY_JOB -> find(request.getQueue(), request.getRetryJob()).thenApply(change::setRetryJob);
+            case REDRIVE -> throw new ProblemException(ServerProblems.unsupported("this broker cannot redrive jobs"));
+            case ACTION_NOT_SET -> throw ProblemException.invalid("the request needs an `action`");
+        };
+    }
+
+    /// Refuses an offset beyond the log, because its drop would hit a future job.
+    private CompletableFuture<JobOffset> find(String name, QueuePosition job) {
+        var where =
+                "partition %d of topic '%s'".formatted(job.getPartition(), ServerProblems.shortened(job.getTopic()));
+        return queues.measure(name).thenApply(queue -> {
+            var partition = queue.getPartitionsList().stream()
+                    .filter(one -> one.getTopic().equals(job.getTopic()) && one.getPartition() == job.getPartition())
+                    .findFirst()
+                    .orElseThrow(() -> ProblemException.invalid("the queue does not read " + where));
+            if (job.getOffset() < 0 || job.getOffset() >= partition.getEndOffset()) {
+                throw ProblemException.invalid("%s has no offset %d: its known end is %d"
+                        .formatted(where, job.getOffset(), partition.getEndOffset()));
+            }
+            return JobOffset.newBuilder()
+                    .setPartition(JobPartition.newBuilder()
+                            .setTopicId(partition.getTopicId())
+                            .setPartition(job.getPartition()))
+                    .setOffset(job.getOffset())
+                    .build();
+        });
+    }
+
+    /// Returns an upper bound of the unfinished jobs before the targets of a seek.
+    static long skippedJobs(DescribeQueueResponse queue, List<QueuePosition> targets) {
+        var offsets = targets.stream()
+                .collect(Collectors.toMap(
+                        one -> Map.entry(one.getTopic(), one.getPartition()), QueuePosition::getOffset));
+        long jobs = 0;
+        for (var partition : queue.getPartitionsList()) {
+            var target = offsets.get(Map.entry(partition.getTopic(), partition.getPartition()));
+            jobs += target == null ? 0 : jobsBefore(partition, target);
+        }
+        return jobs;
+    }
+
+    private static long jobsBefore(QueuePartition partition, long target) {
+        var jobs = partition.getFigures();
+        long unfinished = jobs.getReady() + jobs.getLeased() + jobs.getWaiting() + jobs.getDying();
+        if (partition.getOfDeadTopic()) {
+            return unfinished;
+        }
+        long unread = unfinished - partition.getOpenJobs() + Math.max(0, target - partition.getEndOffset());
+        return Math.clamp(target - partition.getStartOffset(), 0, partition.getOpenJobs())
+                + Math.clamp(target - partition.getNextOffset(), 0, unread);
+    }
+}
