@@ -40,7 +40,7 @@ final class QueueRights {
             Rpc.writing(QueueServiceGrpc.getSettleMethod(), WORK, request -> queue(READ, request.getQueue())),
             Rpc.reading(
                     QueueServiceGrpc.getWorkMethod(),
-                    "READ group; READ the queue's topics",
+                    "READ group; READ one of the queue's topics",
                     request -> request.hasInitial()
                             ? queue(READ, request.getInitial().getQueue())
                             : identity()),

@@ -94,6 +94,18 @@ public final class CallRights {
         return caller.flatMap(by -> by.lasting().apply(RequiredPermission.topic(Operation.READ, topic)));
     }
 
+    /// As [#readRefusal], but the call outlives the withdrawal of the right.
+    public Optional<Problem> currentReadRefusal(String topic) {
+        return caller.flatMap(by -> refusal(by, RequiredPermission.topic(Operation.READ, topic)));
+    }
+
+    /// Returns whether the client may read the topic now, and records no denial.
+    public boolean mayRead(String topic) {
+        return caller.map(
+                        by -> by.authorizer().permits(by.origin().client(), Operation.READ, ResourceType.TOPIC, topic))
+                .orElse(true);
+    }
+
     /// Returns the denial if the client may not write to the topic. Takes tens of nanoseconds once cached.
     ///
     /// @param transactionalId empty if the records are in no transaction

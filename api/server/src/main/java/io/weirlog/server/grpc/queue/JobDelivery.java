@@ -8,6 +8,7 @@ import io.weirlog.coordinator.queue.QueueRequest;
 import io.weirlog.coordinator.queue.Receipt;
 import io.weirlog.coordinator.queue.Settlement;
 import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
@@ -81,19 +82,26 @@ final class JobDelivery {
                 .map(TopicPartition::topicId)
                 .distinct()
                 .flatMap(id -> topics.image().topic(id).stream())
-                .flatMap(topic -> rights.readRefusal(topic.name()).stream())
+                .flatMap(topic -> rights.currentReadRefusal(topic.name()).stream())
                 .findFirst();
     }
 
     /// Reads the leased ranges into jobs. Blocks. Records that are gone, unreadable or beyond `bytesMax` are handed
     /// back to the coordinator before this method returns, so the result may be empty.
     ///
-    /// @throws ProblemException if the worker may not read one of the topics; all ranges are given back then
+    /// @throws ProblemException below feature level 4, if the worker may not read one of the topics. All ranges are
+    ///     given back, because an older coordinator would lease them to each take
     Delivered deliver(String queue, List<LeasedRange> ranges, long bytesMax, CallRights rights) {
         var reading = new Reading(queue, bytesMax);
         for (var range : ranges) {
             var topic = topics.image().topic(range.partition().topicId()).map(TopicImage::name);
-            var refusal = topic.flatMap(rights::readRefusal);
+            var refusal = topic.flatMap(rights::currentReadRefusal);
+            if (refusal.isPresent()
+                    && Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())) {
+                // The right was withdrawn a moment ago, and the next take leaves the topic out.
+                reading.returned.add(range.settle(Verdict.GIVE_BACK));
+                continue;
+            }
             if (refusal.isPresent()) {
                 settle(
                         queue,

@@ -117,7 +117,15 @@ public final class QueueServices implements AutoCloseable {
         this.retention = new QueueRetention(topics, queues, partitions, timers);
         var delivery = new JobDelivery(topics, queues, records, config.limits().maxFetchBytes());
         var storedRanges = new StoredRanges(topics, new PartitionReads(partitions), broker.buffers());
-        this.workers = new WorkerCalls(topics, queues, delivery, storedRanges, streams, unread, executor);
+        this.workers = new WorkerCalls(
+                topics,
+                queues,
+                new AuthorizedTakes(topics, queues, executor),
+                delivery,
+                storedRanges,
+                streams,
+                unread,
+                executor);
     }
 
     /// Sets the mover of dead letters, which itself needs these services.
@@ -127,7 +135,7 @@ public final class QueueServices implements AutoCloseable {
 
     /// The parts that follow the metadata.
     public List<MetadataListener> listeners() {
-        return List.of(coordinators, leaders, retention);
+        return List.of(coordinators, leaders, retention, workers.takes());
     }
 
     /// The services for other brokers.

@@ -63,7 +63,8 @@ final class StoredRanges {
                     .allMatch(range -> topics.image()
                             .topic(range.partition().topicId())
                             .filter(topic ->
-                                    rights.readRefusal(topic.name()).isEmpty() && reading.add(range, topic.name()))
+                                    rights.currentReadRefusal(topic.name()).isEmpty()
+                                            && reading.add(range, topic.name()))
                             .isPresent());
             return whole ? Optional.of(new Framed<>(reading.response.build(), reading.payloads)) : Optional.empty();
         } finally {

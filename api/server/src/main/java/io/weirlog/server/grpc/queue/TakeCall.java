@@ -126,7 +126,7 @@ final class TakeCall implements OpenStreams.OpenStream {
     /// Returns whether another take is likely to find jobs.
     private boolean take(long waitMillis, TakeResponse.Builder response) {
         var wish = JobDelivery.wish(jobsMax, bytesMax, waitMillis, leaseMillis);
-        var taking = shared.queues().take(queue, id, JobDelivery.holder(origin), receipts.settlements(), wish);
+        var taking = shared.takes().take(queue, id, JobDelivery.holder(origin), receipts.settlements(), wish, rights);
         var taken = await(taking);
         settled(taken.outcomes(), response);
         response.addAllJobs(jobs(taking, taken)).setLease(ProtoTimes.duration(taken.leaseMillis()));

@@ -55,7 +55,7 @@ final class WorkSession implements AutoCloseable {
         this.queue = queue;
         this.reads = reads;
         this.held = held;
-        this.updates = new WorkUpdates(shared.delivery(), stream, queue, held);
+        this.updates = new WorkUpdates(stream, queue, held);
     }
 
     void update(WorkUpdate update) {
@@ -111,6 +111,10 @@ final class WorkSession implements AutoCloseable {
                 : shared.queues().settle(queue, settlements);
     }
 
+    private CompletableFuture<List<Settlement.Outcome>> settle(WorkUpdates.Round round) {
+        return shared.takes().settle(queue, round.settlements(), stream.rights());
+    }
+
     boolean hasRoom() {
         return updates.hasRoom();
     }
@@ -145,8 +149,7 @@ final class WorkSession implements AutoCloseable {
             take((int) jobsMax, updates.startRound());
         } else if (!updates.isSettling()) {
             updates.startRound()
-                    .ifPresent(round ->
-                            stream.when(settle(round.settlements()), outcomes -> updates.settled(round, outcomes)));
+                    .ifPresent(round -> stream.when(settle(round), outcomes -> updates.settled(round, outcomes)));
         }
     }
 
@@ -176,8 +179,14 @@ final class WorkSession implements AutoCloseable {
         var wish = JobDelivery.wish(
                 jobsMax, reads.bytesMax(), round.isPresent() ? 0 : waitMillis, OptionalLong.of(held.leaseMillis()));
         var settlements = round.map(WorkUpdates.Round::settlements).orElse(List.of());
-        var begun = shared.queues()
-                .take(queue, JobDelivery.newRequest(), stream.holder(), settlements, wish.passingSuspects(othersFirst));
+        var begun = shared.takes()
+                .take(
+                        queue,
+                        JobDelivery.newRequest(),
+                        stream.holder(),
+                        settlements,
+                        wish.passingSuspects(othersFirst),
+                        stream.rights());
         taking = begun;
         stream.when(begun.result(), taken -> {
             round.ifPresent(one -> updates.settled(one, taken.outcomes()));
@@ -227,7 +236,7 @@ final class WorkSession implements AutoCloseable {
         held.close();
         try {
             for (var round = updates.startRound(); round.isPresent(); round = updates.startRound()) {
-                var _ = settle(round.get().settlements());
+                var _ = settle(round.get());
             }
         } catch (ProblemException refused) {
             LOG.debug("the last updates of a worker of queue {} were refused", queue, refused);

@@ -17,6 +17,7 @@ import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.Draining;
 import io.weirlog.v1.Heartbeat;
 import io.weirlog.v1.Problem;
+import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.Throttled;
 import io.weirlog.v1.WorkInitial;
 import io.weirlog.v1.WorkInitialized;
@@ -117,9 +118,11 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         origin.named(initial.getClientId());
         quota.opened();
         when(shared.queues().describe(queue), found -> {
-            found.getSummary()
-                    .getTopicsList()
-                    .forEach(one -> ProblemException.throwIfPresent(rights.readRefusal(one.getTopic())));
+            ProblemException.throwIfPresent(AuthorizedTakes.refusal(
+                    found.getSummary().getTopicsList().stream()
+                            .map(QueueTopic::getTopic)
+                            .toList(),
+                    rights));
             long leaseMillis =
                     lease.orElse(ProtoTimes.millis(found.getSettings().getLease()));
             session = new WorkSession(

@@ -19,7 +19,6 @@ final class WorkUpdates {
     /// A receipt in a range counts like a short single one, so that the limit also bounds the number of settlements.
     private static final int RECEIPT_BYTES = 50;
 
-    private final JobDelivery delivery;
     private final WorkStream stream;
     private final String queue;
     private final HeldJobs held;
@@ -43,8 +42,7 @@ final class WorkUpdates {
         }
     }
 
-    WorkUpdates(JobDelivery delivery, WorkStream stream, String queue, HeldJobs held) {
-        this.delivery = delivery;
+    WorkUpdates(WorkStream stream, String queue, HeldJobs held) {
         this.stream = stream;
         this.queue = queue;
         this.held = held;
@@ -82,7 +80,7 @@ final class WorkUpdates {
                 && gathered.stream().allMatch(update -> update.getSettlementsCount() == 0);
     }
 
-    /// @throws ProblemException if a settlement is invalid or not allowed
+    /// @throws ProblemException if a settlement is invalid
     Optional<Round> startRound() {
         if (gathered.isEmpty()) {
             return Optional.empty();
@@ -97,7 +95,6 @@ final class WorkUpdates {
             round.lastId = update.getUpdateId();
             round.onlyDone &= update.getSettlementsCount() == 0;
         } while (!gathered.isEmpty() && count + Receipts.count(gathered.element()) <= QueueLimits.JOBS_MAX);
-        delivery.authorize(round.receipts, stream.rights());
         inFlight.add(round);
         return Optional.of(round);
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 record WorkerCalls(
         TopicLookup topics,
         Queues queues,
+        AuthorizedTakes takes,
         JobDelivery delivery,
         StoredRanges stored,
         OpenStreams streams,
