@@ -33,6 +33,7 @@ import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.ArchiveLoss;
 import io.weirlog.v1.ArchiveRange;
+import io.weirlog.v1.LetterObstacle;
 import io.weirlog.v1.TransactionEnder;
 import java.time.Duration;
 import java.time.Instant;
@@ -195,6 +196,12 @@ final class SomeFindings {
                 new QueueFinding.BlockedKey(name, partition, 5, 9),
                 new QueueFinding.DeadJobs(name, 2, Optional.of(partition.topic())),
                 new QueueFinding.DeadJobs(name, 2, Optional.empty()),
+                new QueueFinding.LettersStuck(name, LetterObstacle.getDefaultInstance()),
+                new QueueFinding.LettersStuck(
+                        name,
+                        LetterObstacle.newBuilder()
+                                .setKind(LetterObstacle.Kind.KIND_NO_RECEIVER)
+                                .build()),
                 new QueueFinding.GoneJobs(name, 2),
                 new QueueFinding.NoCoordinator(name, "loading"));
     }

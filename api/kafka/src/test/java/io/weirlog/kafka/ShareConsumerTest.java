@@ -1,14 +1,19 @@
 package io.weirlog.kafka;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.testing.Await;
+import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.TakeRequest;
@@ -104,6 +109,30 @@ class ShareConsumerTest {
             assertEquals(5, queue.describe().getSettings().getMaxAttempts());
             ShareClients.configure(NODE.get(), name, "weirlog.paused=false");
             assertEquals(List.of("a1"), work(consumer));
+        }
+    }
+
+    @Test
+    void getsDeadLettersByARedriveAndNoKickIsLostOnIt() {
+        NODE.get().create(name + ".dead", 1);
+        NODE.get().append(name, 0, "a", "b");
+        var queue = new TestQueue(NODE.get().channel, name)
+                .create(TestQueue.settings().setDeadTopic(name + ".dead"));
+        try (var consumer = consumer("explicit")) {
+            assertEquals(List.of("a1", "b1"), work(consumer, AcknowledgeType.REJECT, AcknowledgeType.REJECT));
+            await(() -> consumer.poll(Duration.ofMillis(20)).isEmpty()
+                    && queue.figures().getDeadLetters() == 2);
+            var kick = KickQueueRequest.newBuilder().setQueue(name).build();
+            var refusal = assertThrows(
+                    StatusRuntimeException.class, () -> queue.stub().kickQueue(kick));
+            assertTrue(refusal.toString().contains("--redrive"), refusal::toString);
+
+            var redrive = ControlQueueRequest.newBuilder()
+                    .setQueue(name)
+                    .setRedrive(ControlQueueRequest.Redrive.getDefaultInstance());
+            assertEquals(2, queue.stub().controlQueue(redrive.build()).getJobs());
+            assertEquals(List.of("a1", "b1"), work(consumer, AcknowledgeType.ACCEPT, AcknowledgeType.ACCEPT));
+            assertEquals(0, queue.stub().controlQueue(redrive.build()).getJobs());
         }
     }
 

@@ -5,8 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/// Answers the kicks of one queue, and corrects its number of letters. Both need a [LetterScan], and one runs at a
-/// time.
+/// Answers the kicks of one queue, and corrects its number of letters. It runs one [LetterScan] at a time.
 ///
 /// A kick changes nothing until its scan is over. It then stores all of its ranges and its reply in one part (Q12).
 final class Kicks {

@@ -205,6 +205,10 @@ public final class QueueMachine {
             case QueueRequest.Seek seek -> changes.reply(number, administration.seek(queue, seek, topics, changes));
             case QueueRequest.Control control -> changes.reply(number, JobControls.apply(queue, control, changes));
             case QueueRequest.Kick kick -> queue.kicks().kick(number, kick, changes);
+            case QueueRequest.Obstructed report -> {
+                report.obstacles().forEach(queue.obstacles()::report);
+                changes.replyDecided(number, ACCEPTED);
+            }
         }
         advance(queue, changes);
     }

@@ -177,6 +177,9 @@ public sealed interface QueueRequest {
     /// [Verdict.Retry] or [Verdict.Gone], or lets the lease expire. They stay dying however often that happens.
     record TakeDying(int recordsMax, long bytesMax, long waitMillis, long leaseMillis) implements QueueRequest {}
 
+    /// Reports why a mover could not copy dying records. Replies [QueueReply.Accepted].
+    record Obstructed(String queue, List<Obstacle> obstacles) implements ToQueue {}
+
     /// A transaction that is known to be open, and whose end will reach this coordinator.
     ///
     /// @param number counts the producer's transactions

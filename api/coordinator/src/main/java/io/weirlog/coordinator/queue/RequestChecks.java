@@ -94,6 +94,7 @@ final class RequestChecks {
                     QueueRequest.Withdraw _,
                     QueueRequest.EndWait _,
                     QueueRequest.Offered _,
+                    QueueRequest.Obstructed _,
                     QueueRequest.EndTransaction _ -> {}
         }
     }

@@ -194,6 +194,7 @@ final class QueueOracle {
                     QueueRequest.Alter _,
                     QueueRequest.Seek _,
                     QueueRequest.Kick _,
+                    QueueRequest.Obstructed _,
                     QueueRequest.Delete _,
                     QueueRequest.ListQueues _,
                     QueueRequest.EndWait _,
@@ -245,7 +246,6 @@ final class QueueOracle {
         check(
                 !model.controls
                         || queue.totals().intake().sum()
-                                        + stored.meta.orElseThrow().kicks()
                                 == queue.backlog().lag() + queue.totals().finished(),
                 "Q3: the books do not balance: %s and %s",
                 queue.totals(),

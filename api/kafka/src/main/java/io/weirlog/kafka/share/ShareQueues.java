@@ -168,12 +168,7 @@ final class ShareQueues {
                 .setSettings(settings.toBuilder().putShareConfigs(QueueView.MARK, mark))
                 .build();
         try {
-            change(
-                    group,
-                    "CreateQueue",
-                    request,
-                    queues.create(request, context.client().principalName()),
-                    context);
+            change(group, "CreateQueue", request, queues.create(request, context.client()), context);
             return true;
         } catch (DuplicateResourceException e) {
             return false;
@@ -183,7 +178,7 @@ final class ShareQueues {
     }
 
     void alter(AlterQueueRequest request, RequestContext context) {
-        change(request.getQueue(), "AlterQueue", request, queues.alter(request), context);
+        change(request.getQueue(), "AlterQueue", request, queues.alter(request, context.client()), context);
     }
 
     /// An offset that was deleted stands for the start of its log, as in Kafka.

@@ -40,6 +40,7 @@ public final class QueueCauses {
                         partition.getProblem().getMessage()));
             }
         }
+        queue.getLetterObstaclesList().forEach(one -> findings.add(new QueueFinding.LettersStuck(name, one)));
         if (queue.getFull()) {
             findings.add(new QueueFinding.Full(name, queue.getSettings().getMaxOpenJobs(), queue.getMemoryFull()));
         }
@@ -82,7 +83,7 @@ public final class QueueCauses {
         var name = queue.getSummary().getQueue();
         var jobs = queue.getSummary().getFigures();
         var topic = Optional.of(queue.getSettings().getDeadTopic()).filter(text -> !text.isEmpty());
-        var dead = topic.isPresent() ? jobs.getDeadLetters() + jobs.getDying() : jobs.getDead();
+        var dead = topic.isPresent() ? jobs.getDeadLetters() : jobs.getDead();
         if (dead > 0) {
             findings.add(new QueueFinding.DeadJobs(name, dead, topic));
         }

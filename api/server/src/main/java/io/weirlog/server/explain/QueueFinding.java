@@ -1,5 +1,6 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.v1.LetterObstacle;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +39,8 @@ public sealed interface QueueFinding extends Finding {
 
     /// @param topic empty: the jobs were only counted
     record DeadJobs(String queue, long jobs, Optional<String> topic) implements QueueFinding {}
+
+    record LettersStuck(String queue, LetterObstacle obstacle) implements QueueFinding {}
 
     record GoneJobs(String queue, long jobs) implements QueueFinding {}
 

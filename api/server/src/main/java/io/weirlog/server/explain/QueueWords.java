@@ -2,6 +2,7 @@ package io.weirlog.server.explain;
 
 import io.weirlog.server.InternalTopics;
 import io.weirlog.v1.FindingKind;
+import io.weirlog.v1.LetterObstacle;
 import io.weirlog.v1.QueueSummary;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class QueueWords {
             case QueueFinding.Retrying retrying -> words.retrying(retrying);
             case QueueFinding.BlockedKey key -> words.blocked(key);
             case QueueFinding.DeadJobs dead -> words.dead(dead);
+            case QueueFinding.LettersStuck stuck -> words.stuck(stuck.obstacle());
             case QueueFinding.GoneJobs gone -> words.gone(gone);
             case QueueFinding.NoCoordinator silent -> words.silent(silent);
         };
@@ -164,6 +166,31 @@ final class QueueWords {
                         cause,
                         "To keep such jobs, set --dead-topic with weirlog queue alter.",
                         describe()));
+    }
+
+    private FindingText stuck(LetterObstacle obstacle) {
+        var remedy = switch (obstacle.getKind()) {
+            case KIND_TOO_LARGE -> "Raise max.message.bytes of that topic, or drop the job.";
+            case KIND_FORBIDDEN ->
+                "Give the right back, or let a user who has it set --dead-topic again with weirlog queue alter.";
+            case KIND_FULL -> "Raise the quota, or free disk space.";
+            case KIND_KEY_REQUIRED -> "Set cleanup.policy=delete on that topic, or drop the job.";
+            case KIND_UNREADABLE -> "Repair the job's partition, or drop the job.";
+            case KIND_NO_ORIGIN -> "Add the letter's topic to the queue, or drop the job.";
+            case KIND_NO_RECEIVER -> "Redrive them to their original topics, or let the workers read the dead topic.";
+            case KIND_UNAVAILABLE, KIND_UNSPECIFIED, UNRECOGNIZED -> "Create or repair that topic.";
+        };
+        boolean isKicked = obstacle.getKind() == LetterObstacle.Kind.KIND_NO_RECEIVER;
+        var job = obstacle.getTopic().isEmpty()
+                ? ""
+                : ", such as " + new PartitionName(obstacle.getTopic(), obstacle.getPartition()) + "@"
+                        + obstacle.getOffset();
+        return text(
+                FindingKind.FINDING_KIND_QUEUE_LETTERS_STUCK,
+                isKicked ? "has kicked jobs that nobody receives" : "cannot copy dying jobs" + job,
+                "The jobs are kept, but " + obstacle.getMessage() + ".",
+                remedy,
+                isKicked ? Commands.line("queue kick", List.of(queue), "--redrive") : describe());
     }
 
     private FindingText gone(QueueFinding.GoneJobs gone) {

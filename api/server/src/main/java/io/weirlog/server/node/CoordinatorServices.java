@@ -65,7 +65,7 @@ final class CoordinatorServices implements BrokerPart {
         transactionApi = data.transactions.api(logs, data.memory);
         movers = movers(broker, data, logs, delayed);
         // Queues and their mover need each other: a dead letter and its settlement share one transaction.
-        queues.servedBy(movers.deadLetters(queues.records()));
+        queues.servedBy(movers.deadLetters(queues.records(), broker.access.authorizer()));
     }
 
     private static MoverServices movers(

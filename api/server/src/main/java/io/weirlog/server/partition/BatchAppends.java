@@ -1,6 +1,9 @@
 package io.weirlog.server.partition;
 
+import com.google.common.math.IntMath;
 import io.weirlog.log.BatchCheckResult;
+import io.weirlog.log.BatchLimits;
+import io.weirlog.log.LogConfig;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
@@ -30,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /// Takes request memory for each batch, checks it against its topic's settings, and hands it to the partition.
 public final class BatchAppends {
     private static final Logger LOG = LoggerFactory.getLogger(BatchAppends.class);
+
+    /// Covers the longest names and reason, and the frame of a codec.
+    private static final int LETTER_HEADER_BYTES_MAX = 2560;
 
     private final MetadataFeed metadata;
     private final TopicSettings settings;
@@ -122,6 +128,20 @@ public final class BatchAppends {
                 || (peer.isEmpty() && topic.equals(InternalTopics.DELAYED));
     }
 
+    /// Returns the limits of an append. A broker's transactions may exceed `max.message.bytes` by the headers of a dead
+    /// letter, so that each job that fitted its topic fits a dead topic with the same limit.
+    ///
+    /// @param peer empty if a broker writes, or has validated its client's append
+    public static BatchLimits limits(LogConfig config, Optional<ClientIdentity> peer, boolean transactional) {
+        var limits = config.batchLimits();
+        return peer.isPresent() || !transactional
+                ? limits
+                : new BatchLimits(
+                        IntMath.saturatedAdd(limits.batchBytesMax(), LETTER_HEADER_BYTES_MAX),
+                        limits.decompressedBytesMax(),
+                        limits.keysRequired());
+    }
+
     /// Whether a batch may go to its partition's leader.
     public sealed interface Admission {
         record Admitted(CheckedBatch batch) implements Admission {}
@@ -175,7 +195,9 @@ public final class BatchAppends {
         var bounds = append.imported()
                 ? TimestampBounds.NONE
                 : TimestampBounds.of(config, ReplicationClock.SYSTEM.wallMillis());
-        var limits = append.imported() ? config.importLimits() : config.batchLimits();
+        var limits = append.imported()
+                ? config.importLimits()
+                : limits(config, append.peer(), append.transactionalId().isPresent());
         var bytes = append.batch().buffer();
         var verdict = checks.check(append.peer(), bytes, limits, bounds, shortage);
         if (verdict.isEmpty()) {

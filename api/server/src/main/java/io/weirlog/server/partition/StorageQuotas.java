@@ -33,7 +33,12 @@ public final class StorageQuotas {
 
     /// Empty if the topic has room.
     public Optional<Problem> problem(String topic) {
-        return refusal(topic)
+        return problem(topic, 0);
+    }
+
+    /// Counts only the full quotas that are used at least `factor` times.
+    public Optional<Problem> problem(String topic, int factor) {
+        return refusal(topic, factor)
                 .map(one -> QuotaProblems.storedBytes(topic, one.pattern(), one.usedBytes(), one.maxBytes()));
     }
 
@@ -42,16 +47,18 @@ public final class StorageQuotas {
         return append.peer().isEmpty()
                         && isCheckedAtOrigin(append.transactionalId().orElse(""))
                 ? Optional.empty()
-                : refusal(batch.topic()).map(refusal -> refusal);
+                : refusal(batch.topic(), 0).map(refusal -> refusal);
     }
 
-    private Optional<AppendRefusal.QuotaFull> refusal(String topic) {
+    private Optional<AppendRefusal.QuotaFull> refusal(String topic, int factor) {
         var known = full;
         if (known.isEmpty()) {
             return Optional.empty();
         }
         return known.stream()
-                .filter(one -> one.limit().topics().includes(topic))
+                .filter(one -> one.limit().topics().includes(topic)
+                        && (factor == 0
+                                || one.usedBytes() / factor >= one.limit().max()))
                 .findFirst()
                 .map(one -> new AppendRefusal.QuotaFull(
                         one.limit().topics().pattern(),

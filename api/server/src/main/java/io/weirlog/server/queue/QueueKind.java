@@ -106,6 +106,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
                     QueueRequest.Withdraw _,
                     QueueRequest.EndWait _,
                     QueueRequest.Offered _,
+                    QueueRequest.Obstructed _,
                     QueueRequest.Describe _,
                     QueueRequest.ListQueues _ -> false;
         };

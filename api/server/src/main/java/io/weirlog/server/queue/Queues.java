@@ -3,6 +3,7 @@ package io.weirlog.server.queue;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.QueueRequest;
 import io.weirlog.coordinator.queue.Settlement;
+import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.AlterQueueResponse;
 import io.weirlog.v1.CreateQueueRequest;
@@ -52,11 +53,11 @@ public interface Queues {
     /// Unlike the RPC, this accepts a queue without topics, and topics that do not exist yet. It fails with
     /// `INVALID_QUEUE` if a consumer group has the name.
     ///
-    /// @param user is charged for the queue's memory
-    CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, String user);
+    /// @param client answers for dead letters, and is charged for the queue's memory
+    CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, ClientIdentity client);
 
     /// Unlike the RPC, this accepts topics that do not exist yet.
-    CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request);
+    CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request, ClientIdentity client);
 
     /// Returns the coordinator's view of the queue. The partitions' end offsets may be a few seconds old.
     CompletableFuture<DescribeQueueResponse> describe(String queue);

@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.storage.v1.CheckpointPosition;
@@ -194,11 +195,13 @@ final class ReaderRestore {
                         .build());
     }
 
-    /// Leaves out the topics that the queue no longer reads.
-    void seekQueue() {
+    /// Leaves out the topics that the queue no longer reads. The position in the dead topic needs feature level 4.
+    void seekQueue(int featureLevel) {
         var names = describeQueue().stream()
-                .flatMap(queue -> queue.getSummary().getTopicsList().stream())
-                .map(QueueTopic::getTopic)
+                .flatMap(queue -> Stream.concat(
+                        queue.getSummary().getTopicsList().stream().map(QueueTopic::getTopic),
+                        Stream.of(queue.getSettings().getDeadTopic())
+                                .filter(_ -> Feature.QUEUE_CONTROLS.isIn(featureLevel))))
                 .collect(Collectors.toSet());
         for (var chunk : chunks(names::contains)) {
             var request = SeekQueueRequest.newBuilder().setQueue(reader.getName());

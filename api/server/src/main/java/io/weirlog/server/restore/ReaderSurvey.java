@@ -143,12 +143,11 @@ final class ReaderSurvey {
                 .setQueueSettings(queue.getSettings())
                 .addAllQueueTopics(queue.getSummary().getTopicsList());
         for (var partition : queue.getPartitionsList()) {
-            if (!partition.getOfDeadTopic()) {
-                reader.addPositionsBuilder()
-                        .setTopicId(partition.getTopicId())
-                        .setPartition(partition.getPartition())
-                        .setOffset(partition.getStartOffset());
-            }
+
+            reader.addPositionsBuilder()
+                    .setTopicId(partition.getTopicId())
+                    .setPartition(partition.getPartition())
+                    .setOffset(partition.getStartOffset());
         }
         return reader.build();
     }

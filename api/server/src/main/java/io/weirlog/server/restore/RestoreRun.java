@@ -148,7 +148,7 @@ final class RestoreRun {
                             if (!plan.source().isOwn()) {
                                 reader.createQueue(context.image(), this::note);
                             }
-                            reader.seekQueue();
+                            reader.seekQueue(context.image().featureLevel());
                         }));
         ClusterCalls.concurrently(plan.readers(), reader -> !reader.isQueue() && reader.attempt(reader::commit));
     }

@@ -10,8 +10,10 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.KeyedRecord;
 import io.weirlog.coordinator.group.LastTransaction;
+import io.weirlog.coordinator.queue.Configurer;
 import io.weirlog.coordinator.queue.Cursor;
 import io.weirlog.coordinator.queue.Death;
+import io.weirlog.coordinator.queue.KickRange;
 import io.weirlog.coordinator.queue.LetterState;
 import io.weirlog.coordinator.queue.Position;
 import io.weirlog.coordinator.queue.QueueMeta;
@@ -22,7 +24,9 @@ import io.weirlog.coordinator.queue.Slot;
 import io.weirlog.coordinator.queue.Start;
 import io.weirlog.coordinator.queue.Totals;
 import io.weirlog.metadata.codec.MalformedRecordException;
+import io.weirlog.storage.v1.QueueCursorRecord;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,7 +107,7 @@ class QueueRecordCodecTest {
                 "q", new Slot(0, span, Slot.READY, 9, Optional.empty(), 10, Optional.empty())));
         var states = List.of(Slot.LEASED, new Slot.Waiting(1, 2), new Slot.Pending(new QueueRequest.Transaction(1, 2)))
                 .iterator();
-        for (var cause : Death.Cause.values()) {
+        for (var cause : EnumSet.range(Death.Cause.BURIED, Death.Cause.LEASE_EXPIRED)) {
             records.add(new QueueRecord.SlotChanged(
                     "q",
                     new Slot(
@@ -155,5 +159,27 @@ class QueueRecordCodecTest {
                             () -> QueueRecordCodec.decode(
                                     encoded.key(), Optional.of(value.substring(0, value.size() - 1)))));
         }
+    }
+
+    @Test
+    void theStateOfDeadLettersIsStored() throws MalformedRecordException {
+        var ann = new Configurer("ann", Configurer.Login.USER, List.of("role"), "127.0.0.1");
+        var settings = QueueSettings.DEFAULT.toBuilder()
+                .configurers(Map.of("a", ann, "b", ann))
+                .build();
+        var state = new LetterState(true, List.of(new LetterState.Former(PARTITION, 3)));
+        var span = new Slot.Span(PARTITION, 2, 3, 4, new LeaderEpoch(5), 6, 7, 0);
+        var redriven = Optional.of(new Death(Death.Cause.REDRIVEN, ""));
+        for (var record : List.of(
+                new QueueRecord.QueueChanged(
+                        "q", new QueueMeta(1, "u", settings, 4, 5, TOTALS, 7, 0, List.of(), true, state)),
+                new QueueRecord.SlotChanged("q", new Slot(0, span, Slot.READY, 0, Optional.empty(), 0, redriven)))) {
+            var encoded = QueueRecordCodec.encode(record);
+            assertEquals(record, QueueRecordCodec.decode(encoded.key(), encoded.value()));
+        }
+        var kick = new KickRange(9, 2, true, true);
+        var cursor = QueueCursorRecord.newBuilder();
+        LetterCodec.add(kick, cursor);
+        assertEquals(kick, LetterCodec.kick(cursor.getKick()));
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.mover;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.Offset;
@@ -10,6 +11,7 @@ import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.Header;
 import io.weirlog.v1.Record;
+import java.util.Objects;
 import java.util.Set;
 
 /// The copy of a dead job: its key, value and headers, and further headers with its origin and reason as text. It gets
@@ -23,19 +25,9 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
 
     /// @param topic from which the job was read
     static DeadLetter of(QueueReply.DyingRange dying, String topic, ConsumedRecord job) {
-        var letter = Record.newBuilder();
-        if (job.hasKey()) {
-            letter.setKey(job.getKey());
-        }
-        if (job.hasValue()) {
-            letter.setValue(job.getValue());
-        }
         // A kicked job keeps its first origin. Other headers with the prefix go, so they neither pile up nor mislead.
         boolean wasKicked = topic.equals(dying.deadTopic());
-        job.getHeadersList().stream()
-                .filter(header ->
-                        !header.getKey().startsWith(PREFIX) || (wasKicked && ORIGIN.contains(header.getKey())))
-                .forEach(letter::addHeaders);
+        var letter = content(job, wasKicked ? ORIGIN : Set.of());
         var range = dying.range();
         if (!wasKicked) {
             letter.addHeaders(header("topic", topic))
@@ -43,13 +35,55 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
                     .addHeaders(header("offset", job.getOffset()))
                     .addHeaders(header("timestamp", RecordCodec.millis(job.getTimestamp())));
         }
-        var record = letter.addHeaders(header("queue", dying.queue()))
+        letter.addHeaders(header("queue", dying.queue()))
                 .addHeaders(header("attempts", range.attempt()))
                 .addHeaders(header("cause", name(dying.death().cause())))
-                .addHeaders(header("reason", dying.death().reason()))
-                .build();
+                .addHeaders(header("reason", dying.death().reason()));
+        return of(dying, job, letter);
+    }
+
+    private static DeadLetter of(QueueReply.DyingRange dying, ConsumedRecord job, Record.Builder copy) {
+        var record = copy.build();
         return new DeadLetter(
-                range.receipt(dying.queue(), new Offset(job.getOffset())), record, RecordCodec.encodedBytesMax(record));
+                dying.range().receipt(dying.queue(), new Offset(job.getOffset())),
+                record,
+                RecordCodec.encodedBytesMax(record));
+    }
+
+    /// Returns the job of a letter, as it was put.
+    static DeadLetter redriven(QueueReply.DyingRange dying, ConsumedRecord letter) {
+        return of(dying, letter, content(letter, Set.of()));
+    }
+
+    static String originTopic(ConsumedRecord letter) {
+        return text(letter, "topic");
+    }
+
+    static int originPartition(ConsumedRecord letter) {
+        return Objects.requireNonNullElse(Ints.tryParse(text(letter, "partition")), 0);
+    }
+
+    private static String text(ConsumedRecord letter, String name) {
+        return letter.getHeadersList().stream()
+                .filter(header -> header.getKey().equals(PREFIX + name))
+                .map(header -> header.getValue().toStringUtf8())
+                .findFirst()
+                .orElse("");
+    }
+
+    /// @param kept the headers with the prefix that stay
+    private static Record.Builder content(ConsumedRecord from, Set<String> kept) {
+        var copy = Record.newBuilder();
+        if (from.hasKey()) {
+            copy.setKey(from.getKey());
+        }
+        if (from.hasValue()) {
+            copy.setValue(from.getValue());
+        }
+        from.getHeadersList().stream()
+                .filter(header -> !header.getKey().startsWith(PREFIX) || kept.contains(header.getKey()))
+                .forEach(copy::addHeaders);
+        return copy;
     }
 
     private static Header header(String name, Object value) {

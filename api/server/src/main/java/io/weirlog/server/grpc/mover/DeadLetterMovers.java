@@ -3,7 +3,6 @@ package io.weirlog.server.grpc.mover;
 import io.weirlog.coordinator.queue.QueueLimits;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.QueueRequest;
-import io.weirlog.coordinator.queue.Settlement;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.coordinator.Answer;
@@ -55,10 +54,10 @@ final class DeadLetterMovers implements QueueKind.Mover {
         switch (answer) {
             case Answer.NotCoordinator<QueueReply>() -> {}
             case Answer.Given<QueueReply>(QueueReply.Dying(var ranges)) -> {
-                var rest = ranges.isEmpty() ? List.<Settlement>of() : copy(ranges);
-                if (!rest.isEmpty()) {
-                    var _ = coordinator.apply(
-                            new QueueRequest.Settle(ranges.getFirst().queue(), rest));
+                if (!ranges.isEmpty()) {
+                    copy(ranges).forEach(request -> {
+                        var _ = coordinator.apply(request);
+                    });
                 }
                 serve(coordinator);
             }
@@ -71,12 +70,18 @@ final class DeadLetterMovers implements QueueKind.Mover {
                 .execute(Scheduler.step(TASK, () -> serve(coordinator), () -> serveLater(coordinator)));
     }
 
-    private List<Settlement> copy(List<QueueReply.DyingRange> ranges) {
+    /// Returns the reports for the coordinator.
+    private List<QueueRequest> copy(List<QueueReply.DyingRange> ranges) {
         turns.acquireUninterruptibly();
         try {
             var result = new DeadLetterCopy(shared).run(ranges);
-            result.obstacle().ifPresent(why -> warn(ranges.getFirst(), why));
-            return result.rest();
+            result.obstacles().forEach(obstacle -> warn(ranges.getFirst(), obstacle.message()));
+            var queue = ranges.getFirst().queue();
+            return result.rest().isEmpty()
+                    ? List.of()
+                    : List.of(
+                            new QueueRequest.Settle(queue, result.rest()),
+                            new QueueRequest.Obstructed(queue, result.obstacles()));
         } catch (RuntimeException | OutOfMemoryError e) {
             warn(ranges.getFirst(), e.toString());
             return List.of();
@@ -88,7 +93,7 @@ final class DeadLetterMovers implements QueueKind.Mover {
     private void warn(QueueReply.DyingRange dying, String why) {
         if (warnings.take(System.nanoTime()).isPresent()) {
             LOG.warn(
-                    "dead jobs of queue '{}' cannot be copied to topic '{}' yet: {}",
+                    "dead jobs of queue '{}' cannot be copied to or from topic '{}' yet: {}",
                     dying.queue(),
                     dying.deadTopic(),
                     why);

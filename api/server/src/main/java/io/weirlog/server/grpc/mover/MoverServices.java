@@ -14,6 +14,7 @@ import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.peer.TopicOpenings;
 import io.weirlog.server.queue.LeasedRecords;
 import io.weirlog.server.queue.QueueKind;
+import io.weirlog.server.security.Authorizer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
@@ -61,10 +62,15 @@ public final class MoverServices implements AutoCloseable {
         return puts;
     }
 
-    public QueueKind.Mover deadLetters(LeasedRecords records) {
+    public QueueKind.Mover deadLetters(LeasedRecords records, Authorizer authorizer) {
         return new DeadLetterMovers(
                 new DeadLetterCopy.Dependencies(
-                        broker.topics(), records, broker.appends().quotas(), targets, writes),
+                        broker.topics(),
+                        records,
+                        broker.appends().quotas(),
+                        new LetterRights(authorizer),
+                        targets,
+                        writes),
                 new Semaphore(COPIES_IN_FLIGHT_MAX, true),
                 broker.executor());
     }

@@ -205,7 +205,10 @@ final class Appender {
         var compression = RecordCodec.compression(order.compression())
                 .or(config::compression)
                 .orElse(Compression.NONE);
-        var encoder = new RecordEncoder(config.logConfig(), ReplicationClock.SYSTEM.wallMillis());
+        var encoder = new RecordEncoder(
+                config.logConfig(),
+                BatchAppends.limits(config.logConfig(), peer.get(), order.isTransactional()),
+                ReplicationClock.SYSTEM.wallMillis());
         List<Share> shares = new ArrayList<>();
         for (var each : indexes.entrySet()) {
             var chosen = each.getValue().isEmpty()

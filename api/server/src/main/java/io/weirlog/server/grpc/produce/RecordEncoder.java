@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.produce;
 
 import com.google.protobuf.Timestamp;
 import io.grpc.Status;
+import io.weirlog.log.BatchLimits;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.TimestampBounds;
 import io.weirlog.record.Compression;
@@ -20,12 +21,12 @@ import java.util.Optional;
 
 /// Checks plain records against the topic's settings and encodes them into a batch, which needs no further validation.
 public final class RecordEncoder {
-    private final LogConfig config;
+    private final BatchLimits limits;
     private final long nowMillis;
     private final TimestampBounds bounds;
 
-    RecordEncoder(LogConfig config, long nowMillis) {
-        this.config = config;
+    RecordEncoder(LogConfig config, BatchLimits limits, long nowMillis) {
+        this.limits = limits;
         this.nowMillis = nowMillis;
         this.bounds = TimestampBounds.of(config, nowMillis);
     }
@@ -45,7 +46,6 @@ public final class RecordEncoder {
             }
             RecordCodec.append(batch, record, nowMillis);
         }
-        var limits = config.batchLimits();
         var bytes = batch.build();
         return bytes.remaining() > limits.batchBytesMax()
                 ? new Encoded.Refused(tooLarge(
@@ -58,7 +58,6 @@ public final class RecordEncoder {
 
     /// `max.message.bytes` counts after compression, so a larger record is refused only if it cannot shrink to fit.
     private Optional<Problem> sizeProblem(Record record, RecordBatchBuilder batch) {
-        var limits = config.batchLimits();
         var bytes = RecordCodec.encodedBytesMax(record);
         var mayFit = batch.compression() != Compression.NONE
                 && batch.estimatedBytes() + bytes <= limits.decompressedBytesMax();
@@ -69,7 +68,6 @@ public final class RecordEncoder {
     }
 
     private Optional<Problem> problem(Record record) {
-        var limits = config.batchLimits();
         var time = record.getTimestamp();
         if (record.hasTimestamp() && !(RecordCodec.isPossible(time) && bounds.admit(RecordCodec.millis(time)))) {
             return Optional.of(wrongTime(time));

@@ -115,16 +115,14 @@ public final class QueueApi {
                         .addTopics(QueueTopic.newBuilder().setTopic(request.getQueue()))
                         .build();
         return queues.create(
-                whole,
-                RequestOrigin.current().client().principalName(),
-                () -> requireTopics(SettingsMessages.asChange(whole)));
+                whole, RequestOrigin.current().client(), () -> requireTopics(SettingsMessages.asChange(whole)));
     }
 
     /// Dead letters copy records, so the caller must be allowed to read all sources and to write to the dead topic.
     private CompletableFuture<AlterQueueResponse> alterQueue(AlterQueueRequest request) {
         var rights = CallRights.current();
         var read = readCheck();
-        return queues.alter(request, (before, after) -> {
+        return queues.alter(request, RequestOrigin.current().client(), (before, after) -> {
             before.topics().keySet().forEach(read);
             ProblemException.throwIfPresent(after.deadTopic().flatMap(topic -> rights.writeRefusal(topic, "")));
             requireTopics(request);

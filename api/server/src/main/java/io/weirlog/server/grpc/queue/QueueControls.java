@@ -7,6 +7,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.Queues;
@@ -42,11 +43,12 @@ final class QueueControls {
     }
 
     CompletableFuture<ControlQueueResponse> control(ControlQueueRequest request) {
+        var rights = CallRights.current();
         // A pause must not depend on the controllers, so they are asked only before a refusal.
         CompletableFuture<?> level = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
                 ? CompletableFuture.completedFuture(true)
                 : topics.newest().thenRun(() -> requireLevel(topics.image()));
-        return level.thenCompose(_ -> change(request))
+        return level.thenCompose(_ -> change(request, rights))
                 .thenCompose(change -> calls.call(QueueRpcs.CHANGE, change.build()))
                 .thenApply(done -> ControlQueueResponse.newBuilder()
                         .setJobs(done.getJobs())
@@ -54,7 +56,7 @@ final class QueueControls {
                         .build());
     }
 
-    private CompletableFuture<ChangeQueueRequest.Builder> change(ControlQueueRequest request) {
+    private CompletableFuture<ChangeQueueRequest.Builder> change(ControlQueueRequest request, CallRights rights) {
         var change = RoutedQueues.change(request.getQueue());
         if (request.hasRequestId()) {
             change.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
@@ -64,7 +66,16 @@ final class QueueControls {
             case RETRY_ALL -> CompletableFuture.completedFuture(change.setRetryAll(true));
             case DROP_JOB -> find(request.getQueue(), request.getDropJob()).thenApply(change::setDropJob);
             case RETRY_JOB -> find(request.getQueue(), request.getRetryJob()).thenApply(change::setRetryJob);
-            case REDRIVE -> throw new ProblemException(ServerProblems.unsupported("this broker cannot redrive jobs"));
+            case REDRIVE ->
+                queues.describe(request.getQueue()).thenApply(queue -> {
+                    var settings = SettingsMessages.decode(queue);
+                    ProblemException.throwIfPresent(settings.deadTopic().flatMap(rights::readRefusal));
+                    settings.topics()
+                            .keySet()
+                            .forEach(topic -> ProblemException.throwIfPresent(rights.writeRefusal(topic, "")));
+                    long jobsMax = request.getRedrive().getMaxJobs();
+                    return change.setRedrive(jobsMax == 0 ? Long.MAX_VALUE : jobsMax);
+                });
             case ACTION_NOT_SET -> throw ProblemException.invalid("the request needs an `action`");
         };
     }

@@ -6,6 +6,7 @@ import io.weirlog.coordinator.queue.QueueSettings;
 import io.weirlog.coordinator.queue.Start;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
@@ -106,7 +107,9 @@ final class QueuePositions {
             if (seek.getPosition().getPositionCase() == StartPosition.PositionCase.POSITION_NOT_SET) {
                 throw ProblemException.invalid("a seek needs a `position`");
             }
-            if (!seek.getTopic().isEmpty() && !own.contains(seek.getTopic())) {
+            boolean movesLetters = seek.getTopic().equals(queue.getSettings().getDeadTopic())
+                    && Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel());
+            if (!seek.getTopic().isEmpty() && !own.contains(seek.getTopic()) && !movesLetters) {
                 throw ProblemException.invalid(
                         "the queue has no topic '" + ServerProblems.shortened(seek.getTopic()) + "'");
             }

@@ -11,6 +11,7 @@ import io.weirlog.v1.BlockingJob;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
+import io.weirlog.v1.LetterObstacle;
 import io.weirlog.v1.QueueFigures;
 import io.weirlog.v1.QueuePartition;
 import io.weirlog.v1.QueueSummary;
@@ -56,6 +57,13 @@ final class QueueResponses {
         queue.holders()
                 .forEach(holder -> response.addWorkers(
                         QueueWorker.newBuilder().setName(holder.name()).setLeased(holder.leased())));
+        queue.obstacles()
+                .forEach(one -> response.addLetterObstaclesBuilder()
+                        .setKind(LetterObstacle.Kind.valueOf("KIND_" + one.kind()))
+                        .setTopic(one.topic())
+                        .setPartition(one.partition().partition())
+                        .setOffset(one.offset())
+                        .setMessage(one.message()));
         queue.hotKey()
                 .ifPresent(key -> response.setBlockingJob(BlockingJob.newBuilder()
                         .setTopic(key.topic())
@@ -151,6 +159,15 @@ final class QueueResponses {
         var dead = queue.getSettings().getDeadTopic();
         if (!dead.isEmpty() && !rights.seesTopic(dead)) {
             visible.setSettings(queue.getSettings().toBuilder().clearDeadTopic());
+        }
+        // The message of an obstacle may name any topic of the queue.
+        if (!visible.getSettings().equals(queue.getSettings())
+                || !visible.getSummary().equals(queue.getSummary())) {
+            visible.getLetterObstaclesBuilderList()
+                    .forEach(one -> one.clearTopic()
+                            .clearPartition()
+                            .clearOffset()
+                            .setMessage("the details need DESCRIBE on all topics of the queue"));
         }
         return visible.build();
     }

@@ -25,8 +25,10 @@ import io.weirlog.internal.v1.SettleRangesRequest;
 import io.weirlog.internal.v1.SettleRangesResponse;
 import io.weirlog.server.grpc.coordinator.CoordinatorCall;
 import io.weirlog.server.queue.LeaseMessages;
+import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.KickQueueRequest;
@@ -140,11 +142,11 @@ final class QueueRpcs {
                         request,
                         UUID.randomUUID().getLeastSignificantBits(),
                         message.getUser(),
-                        SettingsMessages.apply(message.getCreate(), QueueSettings.DEFAULT),
+                        configured(message, message.getCreate(), QueueSettings.DEFAULT),
                         offsets);
             case ALTER ->
                 new QueueRequest.Alter(
-                        queue, request, settings -> SettingsMessages.apply(message.getAlter(), settings), offsets);
+                        queue, request, settings -> configured(message, message.getAlter(), settings), offsets);
             case SEEK -> {
                 var starts = new TreeMap<TopicPartition, Start>();
                 offsets.forEach((partition, offset) -> starts.put(partition, new Start.At(offset)));
@@ -175,6 +177,15 @@ final class QueueRpcs {
         messages.forEach(
                 one -> offsets.put(LeaseMessages.decode(one.getPartition()), LeaseMessages.offset(one.getOffset())));
         return offsets;
+    }
+
+    private static QueueSettings configured(
+            ChangeQueueRequest message, AlterQueueRequest change, QueueSettings before) {
+        var after = SettingsMessages.apply(change, before);
+        return message.hasConfigurer()
+                ? LetterCodec.configurer(message.getConfigurer())
+                        .signed(before, after, change.getSettings().hasDeadTopic())
+                : after;
     }
 
     /// @param reader throws a [ProblemException] for a malformed message

@@ -14,12 +14,15 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.grpc.group.GroupsApi;
+import io.weirlog.server.grpc.mover.LetterRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeaseMessages;
+import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.relay.Relay;
+import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.AlterQueueResponse;
@@ -99,15 +102,15 @@ final class RoutedQueues implements Queues {
     }
 
     @Override
-    public CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, String user) {
-        return create(request, user, () -> {});
+    public CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, ClientIdentity client) {
+        return create(request, client, () -> {});
     }
 
     /// @param check runs last before the queue is created, and may throw a [ProblemException]
-    CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, String user, Runnable check) {
+    CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, ClientIdentity client, Runnable check) {
         var queue = request.getQueue();
         var given = SettingsMessages.asChange(request);
-        var message = change(queue).setUser(user);
+        var message = change(queue).setUser(client.principalName());
         return topics.newest()
                 .thenCompose(_ -> {
                     ProblemException.throwIfPresent(calls.refusal(queue));
@@ -123,8 +126,8 @@ final class RoutedQueues implements Queues {
                             .thenRun(check)
                             .thenCompose(_ -> positions.starts(queue, QueueSettings.DEFAULT, settings));
                 })
-                .thenCompose(
-                        offsets -> calls.create(message.addAllOffsets(offsets).build()))
+                .thenCompose(offsets -> calls.create(
+                        signed(message, client).addAllOffsets(offsets).build()))
                 .thenApply(done -> CreateQueueResponse.newBuilder()
                         .addAllWarnings(QueueNotices.warnings(
                                 queue, request.getSettings().getDeadTopic().isEmpty()))
@@ -156,13 +159,13 @@ final class RoutedQueues implements Queues {
     }
 
     @Override
-    public CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request) {
-        return alter(request, (_, _) -> {});
+    public CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request, ClientIdentity client) {
+        return alter(request, client, (_, _) -> {});
     }
 
     /// @param check gets the settings before and after the change, and may throw a [ProblemException]
     CompletableFuture<AlterQueueResponse> alter(
-            AlterQueueRequest request, BiConsumer<QueueSettings, QueueSettings> check) {
+            AlterQueueRequest request, ClientIdentity client, BiConsumer<QueueSettings, QueueSettings> check) {
         return topics.newest()
                 .thenCompose(_ -> describe(request.getQueue()))
                 .thenCompose(queue -> {
@@ -173,7 +176,7 @@ final class RoutedQueues implements Queues {
                 })
                 .thenCompose(offsets -> calls.call(
                         QueueRpcs.CHANGE,
-                        change(request.getQueue())
+                        signed(change(request.getQueue()), client)
                                 .setAlter(request)
                                 .addAllOffsets(offsets)
                                 .build()))
@@ -184,6 +187,12 @@ final class RoutedQueues implements Queues {
                                         && request.getSettings().getDeadTopic().isEmpty()))
                         .setCoordinator(done.getCoordinator())
                         .build());
+    }
+
+    private ChangeQueueRequest.Builder signed(ChangeQueueRequest.Builder change, ClientIdentity client) {
+        return Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
+                ? change.setConfigurer(LetterCodec.value(LetterRights.configurer(client)))
+                : change;
     }
 
     /// Validates early, so that a refused request creates no topic.

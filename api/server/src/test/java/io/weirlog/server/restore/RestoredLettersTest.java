@@ -1,0 +1,80 @@
+package io.weirlog.server.restore;
+
+import static io.weirlog.server.restore.RestoreScene.TIERED;
+import static io.weirlog.server.restore.RestoreScene.restore;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.client.RestoreOptions;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.v1.JobOutcome;
+import io.weirlog.v1.KickQueueRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+@Timeout(120)
+class RestoredLettersTest {
+    private final RestoreScene scene;
+
+    RestoredLettersTest(@TempDir Path folder) throws IOException {
+        scene = new RestoreScene(Files.createDirectory(folder.resolve("store")));
+    }
+
+    @Test
+    void aRestoredClusterKicksOnlyTheUnfinishedLetters() throws Exception {
+        String backup;
+        try (var old = scene.startNode("old")) {
+            buryFourAndFinishTwo(old);
+            backup = scene.backupOf(old.client()).name();
+        }
+        try (var node = scene.startNode("new")) {
+            restoreAndKick(node, RestoreOptions.cluster(backup));
+        }
+    }
+
+    @Test
+    void aRestoredDeadTopicKeepsItsPosition() throws Exception {
+        try (var node = scene.startNode("one")) {
+            buryFourAndFinishTwo(node);
+            node.client().admin().deleteTopic("dead");
+            restoreAndKick(node, RestoreOptions.deletedTopic("dead"));
+        }
+    }
+
+    private void buryFourAndFinishTwo(TestNode node) throws IOException {
+        node.create("mail", 1, TIERED);
+        node.create("dead", 1, TIERED);
+        var queue =
+                new TestQueue(node.channel, "mail").create(TestQueue.settings().setDeadTopic("dead"));
+        node.append("mail", 0, "a", "b", "c", "d");
+        queue.settle(JobOutcome.JOB_OUTCOME_BURY, queue.take(4));
+        await(() -> queue.figures().getDead() == 4);
+        assertEquals(2, kick(queue, 2));
+        queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(2));
+        scene.awaitBackup(node.client(), "mail", "dead");
+    }
+
+    private static void restoreAndKick(TestNode node, RestoreOptions options) {
+        assertEquals(List.of(), restore(node.client(), options).problems());
+        var queue = new TestQueue(node.channel, "mail");
+        assertEquals(2, kick(queue, 0));
+        assertEquals(List.of("c", "d"), TestQueue.texts(queue.take(2)));
+    }
+
+    private static long kick(TestQueue queue, long jobsMax) {
+        return queue.stub()
+                .kickQueue(KickQueueRequest.newBuilder()
+                        .setQueue(queue.name())
+                        .setMaxJobs(jobsMax)
+                        .build())
+                .getKicked();
+    }
+}
