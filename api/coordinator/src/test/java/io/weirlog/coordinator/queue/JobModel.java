@@ -45,6 +45,7 @@ final class JobModel {
         Slot.Lease lease = new Slot.Lease(new UUID(0, 0), "", 0, false);
         boolean receiptCounts;
         boolean dying;
+        boolean redriven;
         /// False for a parked job, and for one that the cursor has passed in this step.
         boolean hasSlot;
         /// A page forgets the number of its jobs' last lease.
@@ -85,6 +86,9 @@ final class JobModel {
             lease = slot.lease().orElse(lease);
             receiptCounts = slot.lease().isPresent();
             dying = slot.death().isPresent();
+            redriven = slot.death()
+                    .filter(death -> death.cause() == Death.Cause.REDRIVEN)
+                    .isPresent();
             key = dying ? slot.span().keyHash() : key;
             waitMillis = slot.state() instanceof Slot.Waiting(var _, var millis) ? millis : 0;
             dueMillis = now.monotonicMillis()
@@ -196,6 +200,7 @@ final class JobModel {
         job.phase = Phase.READY;
         job.receiptCounts = verdict instanceof Verdict.Extend;
         switch (verdict) {
+            case Verdict.Done _ when job.redriven -> finish(job, Totals.Kind.SKIPPED);
             case Verdict.Done _ -> finish(job, ofMover ? Totals.Kind.DEAD : Totals.Kind.DONE);
             case Verdict.Gone _ -> finish(job, Totals.Kind.GONE);
             case Verdict.Bury _ -> job.dying = true;

@@ -11,6 +11,7 @@ import io.weirlog.coordinator.queue.JobModel.Phase;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -86,7 +87,7 @@ final class QueueOracle {
         }
         if (!result.parts().isEmpty()) {
 
-            addOpened((_, _) -> {});
+            addOpened((job, _) -> checkKicked(job));
             parking.written();
         }
         takes.stepped(result, isAtRest);
@@ -151,6 +152,19 @@ final class QueueOracle {
             }
         }
         cursors = stored.meta.isEmpty() ? Map.of() : new LinkedHashMap<>(stored.cursors);
+    }
+
+    /// A letter is opened only within the range of an earlier kick, which also decides who gets it.
+    private void checkKicked(Job job) {
+        if (model.controls && model.settings.deadTopic().equals(Optional.of(job.partition.topic))) {
+            var kick = Objects.requireNonNull(cursors.get(job.partition.id)).kick();
+            check(job.offset() < kick.end(), "Q12: %s is opened beyond %s", job, kick);
+            if (kick.redrives()) {
+                job.redriven = true;
+                job.dying = true;
+                job.key = Offer.Run.NO_KEY;
+            }
+        }
     }
 
     private void apply(RequestNumber number, QueueRequest request, Optional<QueueReply> reply) {

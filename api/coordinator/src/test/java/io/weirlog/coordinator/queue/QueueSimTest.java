@@ -38,6 +38,7 @@ class QueueSimTest {
             "results written",
             "dead letters written",
             "letters kicked",
+            "letters redriven",
             "truncations found",
             "tails lost",
             "crashes within a change");

@@ -99,6 +99,9 @@ final class SimHistory {
         if (!queue.unfinished().isEmpty() || meta.kicks() > 0) {
             return Optional.of("Q11: " + meta.kicks() + " kicks and these slots stay: " + queue.unfinished());
         }
+        if (queue.cursors.values().stream().anyMatch(cursor -> cursor.kick().letters() > 0)) {
+            return Optional.of("Q12: kicked letters stay in " + queue.cursors.values());
+        }
         for (var partition : topics.existing()) {
             var cursor = queue.cursors.get(partition.id);
             if (!meta.settings().topics().containsKey(partition.topic)) {

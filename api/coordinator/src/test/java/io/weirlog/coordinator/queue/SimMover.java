@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Copies dying records to their dead topic, in transactions. It outlives coordinators, as a slow real one may.
 final class SimMover {
@@ -25,6 +26,7 @@ final class SimMover {
 
     private void move(List<QueueReply.DyingRange> ranges) {
         var receipts = new ArrayList<Receipt>();
+        var targets = new TreeMap<String, Integer>();
         for (var dying : ranges) {
             var range = dying.range();
             sim.history.received(range);
@@ -32,6 +34,10 @@ final class SimMover {
                 var receipt = range.receipt(dying.queue(), offset);
                 if (sim.canRead(receipt) && !sim.fails(10)) {
                     receipts.add(receipt);
+                    targets.merge(
+                            dying.death().cause() == Death.Cause.REDRIVEN ? "mail" : dying.deadTopic(),
+                            1,
+                            Integer::sum);
                 } else {
                     sim.tell(new QueueRequest.Settle(
                             dying.queue(),
@@ -39,7 +45,7 @@ final class SimMover {
                 }
             }
         }
-        transactions.write(receipts, () -> append(ranges.getFirst().deadTopic(), receipts.size()), this::take);
+        transactions.write(receipts, () -> targets.forEach(this::append), this::take);
     }
 
     private void append(String topic, int letters) {

@@ -137,9 +137,10 @@ final class SimOperator {
     }
 
     private void kick() {
-        sim.call(new QueueRequest.Kick(sim.any(sim.queues), sim.newId(), random.nextInt(1, 8)), 0, reply -> {
+        boolean redrives = random.nextInt(3) == 0;
+        sim.call(new QueueRequest.Kick(sim.any(sim.queues), sim.newId(), random.nextInt(1, 8), redrives), 0, reply -> {
             if (reply instanceof QueueReply.Kicked(var count) && count > 0) {
-                sim.count("letters kicked");
+                sim.count(redrives ? "letters redriven" : "letters kicked");
             }
         });
     }
