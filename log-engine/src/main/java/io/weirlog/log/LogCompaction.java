@@ -28,6 +28,7 @@ public final class LogCompaction {
     /// Written by the owner only.
     private volatile long firstDirtyOffset;
 
+    private volatile long limit;
     private final AtomicInteger truncations = new AtomicInteger();
     /// Whether a cleaning or a repair is writing segments.
     private final AtomicBoolean rewriting = new AtomicBoolean();
@@ -59,6 +60,11 @@ public final class LogCompaction {
     /// Returns how far compaction has dropped this log's tombstones and transaction markers.
     public DroppedDeletes deletes() {
         return deletes;
+    }
+
+    /// Lets a [limited][CompactionConfig#limited] log be cleaned up to the offset, until it is truncated or closed.
+    public void limitTo(Offset offset) {
+        limit = offset.value();
     }
 
     AtomicBoolean rewriting() {
@@ -105,7 +111,9 @@ public final class LogCompaction {
         var end = policy.cleanableSegments(
                 endOffsets,
                 firstDirtySegment,
-                view.lastStableOffset(cleanPointMax.value()),
+                Math.min(
+                        view.lastStableOffset(cleanPointMax.value()),
+                        context.config().compaction().limited() ? limit : Long.MAX_VALUE),
                 segment -> latestTimestamp(view, segment),
                 nowMillis);
         var cleanBytes = 0L;
@@ -281,6 +289,7 @@ public final class LogCompaction {
     void beforeTruncation(Offset offset) throws IOException {
         state.checkWritable();
         truncations.incrementAndGet();
+        limit = 0;
         if (offset.value() < firstDirtyOffset) {
             try {
                 note(0);

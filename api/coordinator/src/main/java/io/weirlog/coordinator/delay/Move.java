@@ -14,17 +14,22 @@ public final class Move {
     private static final int BYTES_MAX = 1 << 20;
     private static final int PARTITIONS_MAX = 256;
 
+    /// Each checkpoint repeats the drops, so only those of the latest topics are kept.
+    private static final int DROPS_MAX = 32;
+
     private final List<StepLog.Held> taken = new ArrayList<>();
     private final SortedMap<TopicPartition, List<Parcel>> delivered = new TreeMap<>();
     private final Map<TopicPartition, Integer> deliveredBytes = new TreeMap<>();
     private final SortedMap<Integer, List<Parcel>> passed = new TreeMap<>();
+    private final List<StepLog.Drop> drops;
     private long cursor;
     private long droppedRecords;
     private long bytes;
 
-    Move(long cursor, long droppedRecords) {
+    Move(long cursor, StepLog.Checkpoint last) {
         this.cursor = cursor;
-        this.droppedRecords = droppedRecords;
+        this.droppedRecords = last.droppedRecords();
+        this.drops = new ArrayList<>(last.drops());
     }
 
     /// Returns false if the parcel has to wait for the next move. The first parcel always fits.
@@ -34,8 +39,15 @@ public final class Move {
         if (!taken.isEmpty() && (bytes + size > BYTES_MAX || delivered.size() == PARTITIONS_MAX)) {
             return false;
         }
-        if (target instanceof Target.Deleted) {
+        if (target instanceof Target.Deleted(var countsByTopic)) {
             droppedRecords += parcel.content().count();
+            if (countsByTopic) {
+                countDrop(parcel.address().topic(), parcel.content().count());
+            }
+        } else if (target instanceof Target.Restored(var address)) {
+            pass(
+                    DelaySteps.stepFor(parcel.dueMillis() - nowMillis),
+                    new Parcel(address, parcel.dueMillis(), 0, parcel.content()));
         } else if (parcel.dueMillis() > nowMillis) {
             pass(DelaySteps.stepFor(parcel.dueMillis() - nowMillis), parcel);
         } else if (target instanceof Target.Open open && open.accepts(parcel.content())) {
@@ -53,6 +65,16 @@ public final class Move {
         bytes += size;
         taken.add(held);
         return true;
+    }
+
+    private void countDrop(String topic, long records) {
+        var earlier = drops.stream().filter(drop -> drop.topic().equals(topic)).findFirst();
+        earlier.ifPresent(drops::remove);
+        drops.add(new StepLog.Drop(
+                topic, records + earlier.map(StepLog.Drop::records).orElse(0L)));
+        if (drops.size() > DROPS_MAX) {
+            drops.removeFirst();
+        }
     }
 
     private void pass(int step, Parcel parcel) {
@@ -79,6 +101,6 @@ public final class Move {
 
     /// Goes to the log of the step that the parcels leave.
     public StepLog.Checkpoint checkpoint() {
-        return new StepLog.Checkpoint(cursor, droppedRecords);
+        return new StepLog.Checkpoint(cursor, droppedRecords, List.copyOf(drops));
     }
 }

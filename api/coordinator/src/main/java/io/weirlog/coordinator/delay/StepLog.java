@@ -12,7 +12,10 @@ public interface StepLog {
 
     /// @param cursor all parcels before this offset have left the step
     /// @param droppedRecords how many records the step has ever dropped because their topic was deleted
-    record Checkpoint(long cursor, long droppedRecords) implements Entry {}
+    /// @param drops those of `droppedRecords` that belong to the latest topics, the latest last
+    record Checkpoint(long cursor, long droppedRecords, List<Drop> drops) implements Entry {}
+
+    record Drop(String topic, long records) {}
 
     /// @param next where the next read begins
     record Page(List<Entry> entries, long next) {}

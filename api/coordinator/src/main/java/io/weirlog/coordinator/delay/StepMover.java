@@ -34,7 +34,7 @@ public final class StepMover {
     private boolean backlogCounted;
     private OptionalLong awaitedOffset = OptionalLong.empty();
     private Optional<Move> inFlight = Optional.empty();
-    private StepLog.Checkpoint stored = new StepLog.Checkpoint(0, 0);
+    private StepLog.Checkpoint stored = new StepLog.Checkpoint(0, 0, List.of());
     /// No parcel lies between the stored cursor and this one.
     private long cursor;
     private long countedOffset;
@@ -97,6 +97,11 @@ public final class StepMover {
     /// The last checkpoint that is known to be committed. The log before its cursor may be deleted.
     public StepLog.Checkpoint checkpoint() {
         return stored;
+    }
+
+    /// Returns the offset up to which [#counts] cover the log.
+    public long countedOffset() {
+        return countedOffset;
     }
 
     public boolean hasCountedBacklog() {
@@ -167,7 +172,7 @@ public final class StepMover {
 
     /// Takes parcels until one is not ready or the move is full, and sets the time of the next look.
     private Move plan(long stable, long nowMillis) {
-        var move = new Move(cursor, stored.droppedRecords());
+        var move = new Move(cursor, stored);
         while (move.checkpoint().cursor() < stable) {
             var page = log.read(move.checkpoint().cursor());
             for (var entry : page.entries()) {
@@ -185,7 +190,7 @@ public final class StepMover {
     private boolean take(StepLog.Held held, Move move, long nowMillis) {
         var target = targets.apply(held.parcel().address());
         long waitMillis = DelaySteps.leaveMillis(step, held, nowMillis) - nowMillis;
-        if (waitMillis > 0 && !(target instanceof Target.Deleted)) {
+        if (waitMillis > 0 && !(target instanceof Target.Deleted || target instanceof Target.Restored)) {
             nextLookMillis =
                     nowMillis + Math.clamp(waitMillis, move.taken().isEmpty() ? 1 : PAUSE_MILLIS, WAIT_MILLIS_MAX);
             return false;

@@ -12,5 +12,10 @@ public sealed interface Target {
 
     record Unavailable() implements Target {}
 
-    record Deleted() implements Target {}
+    /// @param countsByTopic whether checkpoints may store the dropped records of each topic, which needs feature level
+    /// 4
+    record Deleted(boolean countsByTopic) implements Target {}
+
+    /// The topic was deleted, and a restored one has replaced it.
+    record Restored(Parcel.Address address) implements Target {}
 }

@@ -268,10 +268,17 @@ final class DelaySim {
         run(600_000);
         assertEquals(0, counted(), "Q7: records that never leave");
         assertEquals(undelivered.size(), dropped(), "Q7: records that are lost uncounted");
+        assertEquals(
+                dropped(),
+                steps.stream()
+                        .flatMap(step -> step.leader.mover.checkpoint().drops().stream())
+                        .mapToLong(StepLog.Drop::records)
+                        .sum(),
+                "Q7: dropped records by topic");
         undelivered
                 .values()
                 .forEach(parcel -> assertEquals(
-                        new Target.Deleted(), target(parcel.address().topic())));
+                        new Target.Deleted(true), target(parcel.address().topic())));
     }
 
     private void disturb(int dice, Step step) {
@@ -289,7 +296,10 @@ final class DelaySim {
         } else if (dice < 18) {
             nowMillis += random.nextInt(-10_000, 10_000);
         } else if (dice < 19 && random.nextInt(20) == 0) {
-            set(0, new Target.Deleted());
+            set(0, new Target.Deleted(true));
+        } else if (dice < 19) {
+            var restored = new TopicPartition(new TopicId(new UUID(1, TOPICS)), 0);
+            set(1, new Target.Restored(new Parcel.Address(restored, "t" + TOPICS, 0)));
         } else if (dice < 23 && !open.isEmpty()) {
             open.get(random.nextInt(open.size())).timeOut();
         } else if (dice < 55 && !open.isEmpty()) {

@@ -33,10 +33,13 @@ public final class DelayCodec {
     }
 
     public static Record encode(StepLog.Checkpoint checkpoint) {
-        return record(DelayEntry.newBuilder()
-                .setCheckpoint(DelayCheckpoint.newBuilder()
-                        .setCursor(checkpoint.cursor())
-                        .setDroppedRecords(checkpoint.droppedRecords())));
+        var stored = DelayCheckpoint.newBuilder()
+                .setCursor(checkpoint.cursor())
+                .setDroppedRecords(checkpoint.droppedRecords());
+        checkpoint
+                .drops()
+                .forEach(drop -> stored.addDropsBuilder().setTopic(drop.topic()).setRecords(drop.records()));
+        return record(DelayEntry.newBuilder().setCheckpoint(stored));
     }
 
     private static Record record(DelayEntry.Builder entry) {
@@ -49,7 +52,11 @@ public final class DelayCodec {
             case PARCEL -> new StepLog.Held(offset, timestampMillis, parcel(entry.getParcel()));
             case CHECKPOINT ->
                 new StepLog.Checkpoint(
-                        entry.getCheckpoint().getCursor(), entry.getCheckpoint().getDroppedRecords());
+                        entry.getCheckpoint().getCursor(),
+                        entry.getCheckpoint().getDroppedRecords(),
+                        entry.getCheckpoint().getDropsList().stream()
+                                .map(drop -> new StepLog.Drop(drop.getTopic(), drop.getRecords()))
+                                .toList());
             case ENTRY_NOT_SET -> throw new IOException("the entry at offset " + offset + " is of an unknown kind");
         };
     }

@@ -1,6 +1,8 @@
 package io.weirlog.server.explain;
 
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.queue.QueueRetention;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueueWorker;
 import java.time.Duration;
@@ -8,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Finds the problems of a queue in its coordinator's report. Pure.
 public final class QueueCauses {
@@ -18,9 +21,11 @@ public final class QueueCauses {
 
     /// @param blocking the findings that block the queue's partitions
     public static Explanation explain(
-            DescribeQueueResponse queue, List<? extends PartitionFinding> blocking, Instant now) {
+            DescribeQueueResponse queue, List<? extends PartitionFinding> blocking, MetadataImage image, Instant now) {
         var findings = new ArrayList<Finding>(blocking);
         addObstacles(queue, findings);
+        addForbidden(queue, findings);
+        addHeldRetention(queue, image, findings);
         addBacklog(queue, now, findings);
         addLosses(queue, findings);
         return Explanation.of(QueueWords.summary(queue.getSummary()), findings, 0);
@@ -44,6 +49,33 @@ public final class QueueCauses {
         if (queue.getFull()) {
             findings.add(new QueueFinding.Full(name, queue.getSettings().getMaxOpenJobs(), queue.getMemoryFull()));
         }
+    }
+
+    /// The coordinator reports a forbidden dead topic as an obstacle of its letters.
+    private static void addForbidden(DescribeQueueResponse queue, List<Finding> findings) {
+        var ready = new TreeMap<String, Long>();
+        queue.getPartitionsList().stream()
+                .filter(one -> one.getForbidden()
+                        && !one.getOfDeadTopic()
+                        && one.getFigures().getReady() > 0
+                        && one.getFigures().getLeased() == 0)
+                .forEach(one -> ready.merge(one.getTopic(), one.getFigures().getReady(), Long::sum));
+        ready.forEach((topic, jobs) ->
+                findings.add(new QueueFinding.Forbidden(queue.getSummary().getQueue(), topic, jobs)));
+    }
+
+    private static void addHeldRetention(DescribeQueueResponse queue, MetadataImage image, List<Finding> findings) {
+        var name = queue.getSummary().getQueue();
+        var held = queue.getPartitionsList().stream()
+                .filter(one -> QueueRetention.keepsEarlierRecords(name, one, image))
+                .toList();
+        held.stream()
+                .findFirst()
+                .ifPresent(first -> findings.add(new QueueFinding.RetentionHeld(
+                        name,
+                        new PartitionName(first.getTopic(), first.getPartition()),
+                        first.getFirstOffset(),
+                        held.size() - 1)));
     }
 
     private static void addBacklog(DescribeQueueResponse queue, Instant now, List<Finding> findings) {

@@ -44,5 +44,11 @@ public sealed interface QueueFinding extends Finding {
 
     record GoneJobs(String queue, long jobs) implements QueueFinding {}
 
+    record Forbidden(String queue, String topic, long ready) implements QueueFinding {}
+
+    /// @param began the offset at which the queue began in the partition
+    /// @param others the number of further partitions with earlier records
+    record RetentionHeld(String queue, PartitionName partition, long began, int others) implements QueueFinding {}
+
     record NoCoordinator(String queue, String message) implements QueueFinding {}
 }

@@ -36,6 +36,8 @@ final class QueueWords {
             case QueueFinding.DeadJobs dead -> words.dead(dead);
             case QueueFinding.LettersStuck stuck -> words.stuck(stuck.obstacle());
             case QueueFinding.GoneJobs gone -> words.gone(gone);
+            case QueueFinding.Forbidden forbidden -> words.forbidden(forbidden);
+            case QueueFinding.RetentionHeld held -> words.held(held);
             case QueueFinding.NoCoordinator silent -> words.silent(silent);
         };
     }
@@ -199,6 +201,27 @@ final class QueueWords {
                 "has lost " + Words.count(gone.jobs(), "unfinished job") + " since its creation",
                 "Retention, compaction, truncation or deletion removed records before they were done.",
                 "Keep the records of its topics for longer than a job can wait, or add workers.",
+                describe());
+    }
+
+    private FindingText forbidden(QueueFinding.Forbidden finding) {
+        return text(
+                FindingKind.FINDING_KIND_QUEUE_TOPIC_FORBIDDEN,
+                "has " + Words.count(finding.ready(), "job") + " in " + finding.topic() + " that no worker can take",
+                "None of its latest workers may read that topic.",
+                "Grant the right with weirlog acl add, or start a worker that has it. The jobs lose no attempt.",
+                describe());
+    }
+
+    private FindingText held(QueueFinding.RetentionHeld held) {
+        var partition = held.partition();
+        return text(
+                FindingKind.FINDING_KIND_QUEUE_RETENTION_HELD,
+                "deletes nothing in " + partition
+                        + (held.others() == 0 ? "" : " and " + Words.count(held.others(), "other partition")),
+                "The topic has retention.queue, but the queue began at offset " + held.began()
+                        + ". No worker has seen the records before it.",
+                "Give them up with weirlog topic delete-records, or run all records with weirlog queue seek.",
                 describe());
     }
 

@@ -18,6 +18,7 @@ import io.weirlog.server.partition.PartitionRead;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.ReadRefusal;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import java.io.IOException;
@@ -53,6 +54,14 @@ public final class LocalOffers {
     /// Fails with a [ProblemException].
     public CompletableFuture<OfferRecordsResponse> offer(OfferRecordsRequest request) {
         var id = LeaseMessages.decode(request.getPartition());
+        var topic = topics.image().topic(id.topicId());
+        if (topic.isEmpty()) {
+            return CompletableFuture.failedFuture(failure(id, new ReadRefusal.NotLeader()));
+        }
+        // A restore sets the positions of queues last. Until then a queue would repeat its finished jobs.
+        if (RestoredTopics.isRestoring(topic.get())) {
+            return ProblemException.failed(QueueProblems.restoring());
+        }
         // A start that was looked up is reported at once, so that the coordinator stores it.
         return CompletableFuture.completedFuture(id)
                 .thenComposeAsync(

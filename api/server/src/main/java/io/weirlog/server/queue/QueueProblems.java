@@ -71,6 +71,13 @@ public final class QueueProblems {
                 queue);
     }
 
+    static Problem restoring() {
+        return Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_NO_LEADER,
+                "its restore has not ended; repeat the restore if it was interrupted");
+    }
+
     public static Problem unsupported(int featureLevel) {
         return ServerProblems.unsupported(
                 "queues need feature level %d, and the cluster is at %d: run weirlog cluster upgrade"

@@ -1,8 +1,10 @@
 package io.weirlog.server.queue;
 
+import com.google.common.collect.Maps;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
@@ -11,18 +13,24 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.QueuePartition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies `retention.queue` to the partitions that this broker leads: it deletes the records before the oldest one
-/// that the named queue has not finished. It is idle until the cluster has queues.
+/// Applies `retention.queue` to this broker's replicas. A leader deletes the records before the oldest one that the
+/// named queue has not finished, and each replica is compacted only up to there. It is idle until the cluster has
+/// queues.
 public final class QueueRetention implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRetention.class);
     private static final long INTERVAL_MILLIS = 5_000;
@@ -31,6 +39,7 @@ public final class QueueRetention implements MetadataListener {
     private final Queues queues;
     private final ReplicaManager partitions;
     private final ScheduledExecutorService timers;
+    private final LogRateLimiter warnings = new LogRateLimiter(1, Duration.ofHours(1));
     private boolean started;
 
     public QueueRetention(
@@ -55,14 +64,20 @@ public final class QueueRetention implements MetadataListener {
     }
 
     private void round() {
-        var self = Optional.of(topics.self());
-        topics.image().topics().stream()
-                .filter(topic -> !queueOf(topic).isEmpty()
-                        && topic.partitions().stream()
-                                .anyMatch(one -> one.leader().equals(self)))
-                .map(QueueRetention::queueOf)
-                .distinct()
-                .forEach(this::follow);
+        var byQueue = new TreeMap<String, List<TopicPartition>>();
+        for (var topic : topics.image().topics()) {
+            var queue = queueOf(topic);
+            if (!queue.isEmpty()) {
+                boolean compacted = TopicConfigs.effective(topic.configs()).isCompacted();
+                topic.partitions().stream()
+                        .filter(one -> compacted
+                                ? one.replicas().contains(topics.self())
+                                : one.leader().equals(Optional.of(topics.self())))
+                        .forEach(one -> byQueue.computeIfAbsent(queue, _ -> new ArrayList<>())
+                                .add(new TopicPartition(topic.id(), one.partition())));
+            }
+        }
+        byQueue.forEach(this::follow);
     }
 
     /// Returns the topic's `retention.queue`, which is empty if it has none.
@@ -70,42 +85,78 @@ public final class QueueRetention implements MetadataListener {
         return TopicConfigs.effective(topic.configs()).text(TopicConfigs.RETENTION_QUEUE);
     }
 
-    private void follow(String queue) {
+    /// Returns whether records from before the queue began stop its deletions. No worker saw them, so only an operator
+    /// may give them up.
+    public static boolean keepsEarlierRecords(String queue, QueuePartition position, MetadataImage image) {
+        return position.getFirstOffset() > 0
+                && !position.getOfDeadTopic()
+                && image.topic(position.getTopic())
+                        .filter(topic -> queueOf(topic).equals(queue)
+                                && TopicConfigs.effective(topic.configs())
+                                        .list(TopicConfigs.CLEANUP_POLICY)
+                                        .contains("delete"))
+                        .isPresent();
+    }
+
+    private void follow(String queue, List<TopicPartition> replicas) {
         var _ = queues.describe(queue)
-                .thenAccept(described -> described.getPartitionsList().forEach(partition -> trim(queue, partition)))
                 .exceptionally(failure -> {
                     LOG.debug("the records of a queue are kept, because it cannot be described", failure);
-                    return null;
+                    return DescribeQueueResponse.getDefaultInstance();
+                })
+                .thenAccept(described -> {
+                    var positions = Maps.uniqueIndex(
+                            described.getPartitionsList(),
+                            one -> Uuids.partition(one.getTopicId(), one.getPartition())
+                                    .orElseThrow());
+                    replicas.forEach(
+                            id -> apply(queue, id, positions.getOrDefault(id, QueuePartition.getDefaultInstance())));
                 });
     }
 
-    private void trim(String queue, QueuePartition position) {
-        var id = Uuids.partition(position.getTopicId(), position.getPartition()).orElseThrow();
+    private void apply(String queue, TopicPartition id, QueuePartition position) {
+        var view = partitions.view(id).orElse(null);
+        if (view instanceof PartitionView.Following follower) {
+            follower.log().compaction().limitTo(finishedEnd(queue, id, position, follower.log()));
+        } else if (view instanceof PartitionView.Leading leader) {
+            var before = finishedEnd(queue, id, position, leader.log());
+            leader.log().compaction().limitTo(before);
+            if (position.getFirstOffset() > leader.start().value()) {
+                if (keepsEarlierRecords(queue, position, topics.image())
+                        && warnings.take(System.nanoTime()).isPresent()) {
+                    LOG.warn(
+                            "retention.queue deletes nothing in {}-{}, which has records from before queue {} began: see weirlog explain queue",
+                            position.getTopic(),
+                            id.partition(),
+                            queue);
+                }
+            } else if (before.isAfter(leader.start())
+                    && knowsEndOf(new LeaderEpoch(position.getLastLeaderEpoch()), id, leader)) {
+                var _ = partitions.deleteRecords(id, Optional.of(before));
+            }
+        }
+    }
+
+    /// Returns the offset before which the queue needs no record of the log, or 0 if that is not certain.
+    private Offset finishedEnd(String queue, TopicPartition id, QueuePartition position, PartitionLog log) {
         if (topics.image()
                         .topic(id.topicId())
                         .filter(topic -> queueOf(topic).equals(queue))
                         // A restore sets the queue's position only after it has created the queue.
-                        .filter(topic ->
-                                !TopicConfigs.effective(topic.configs()).booleanValue(TopicConfigs.IMPORTING))
+                        .filter(topic -> !RestoredTopics.isImporting(topic))
                         .isEmpty()
                 || topics.image().isRecovering()
                 // A queue passes older and foreign records of its dead topic without finishing them.
                 || position.getOfDeadTopic()
-                || !position.hasLastLeaderEpoch()
-                || !(partitions.view(id).orElse(null) instanceof PartitionView.Leading view)) {
-            return;
+                || !position.hasLastLeaderEpoch()) {
+            return Offset.ZERO;
         }
         // After a truncation that the queue has not noticed yet, there are new records before its position.
         // A log that lacks the epoch may diverge anywhere in an earlier one.
         var epoch = new LeaderEpoch(position.getLastLeaderEpoch());
-        var known = view.log().endOffsetForEpoch(epoch);
-        var before = new Offset(position.getStartOffset());
-        if (before.isAfter(view.start())
-                && known.epoch().equals(epoch)
-                && !before.isAfter(known.endOffset())
-                && knowsEndOf(epoch, id, view)) {
-            var _ = partitions.deleteRecords(id, Optional.of(before));
-        }
+        var known = log.endOffsetForEpoch(epoch);
+        var end = new Offset(position.getStartOffset());
+        return known.epoch().equals(epoch) && !end.isAfter(known.endOffset()) ? end : Offset.ZERO;
     }
 
     /// A tiered log forgets the epochs of its archived records. Only an unclean election can have shortened one.

@@ -11,6 +11,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.OwnerNotes;
@@ -142,18 +143,18 @@ final class Adoption {
                     "its cluster wrote a checkpoint at " + newest.get().key().time() + " and may still run");
         }
         var bySource = new HashMap<Long, TopicImage>();
-        image.topics().forEach(topic -> bySource.put(BackupTopics.sourceFingerprint(topic.id()), topic));
+        image.topics().forEach(topic -> bySource.put(RestoredTopics.sourceFingerprint(topic.id()), topic));
         image.topics()
                 .forEach(topic -> topic.archive()
                         .origin()
-                        .ifPresent(
-                                origin -> bySource.put(BackupTopics.fingerprint(Uuids.bytes(origin.source())), topic)));
+                        .ifPresent(origin ->
+                                bySource.put(RestoredTopics.fingerprint(Uuids.bytes(origin.source())), topic)));
         var folders = image.topics().stream().map(topic -> topic.archive().id()).collect(Collectors.toSet());
         var old = newest.get().image();
         inherited.addAll(old.state().archives().adopted());
-        for (var source : Stream.concat(old.topics().stream(), BackupTopics.deleted(old).stream())
+        for (var source : Stream.concat(old.topics().stream(), RestoredTopics.deleted(old).stream())
                 .toList()) {
-            var restored = bySource.get(BackupTopics.fingerprint(Uuids.bytes(source.id())));
+            var restored = bySource.get(RestoredTopics.fingerprint(Uuids.bytes(source.id())));
             var same = image.topic(source.id());
             if (restored != null) {
                 compare(restored, source);
@@ -170,7 +171,7 @@ final class Adoption {
     private void compare(TopicImage restored, TopicImage source) throws IOException {
         var origin = restored.archive().origin();
         boolean isArchived = TopicConfigs.effective(restored.configs()).isArchived();
-        boolean isComplete = !BackupTopics.isImporting(restored);
+        boolean isComplete = !RestoredTopics.isImporting(restored);
         long later = 0;
         for (var entry : source.archive().heads().entrySet()) {
             var theirs = entry.getValue();

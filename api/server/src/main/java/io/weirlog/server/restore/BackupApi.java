@@ -8,6 +8,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.status.UploadFlushes;
@@ -79,7 +80,7 @@ public final class BackupApi {
                         .setCheckpointTime(ProtoTimes.timestamp(keys.getLast().time()));
             }
         }
-        for (var topic : BackupTopics.deleted(context().newestImage())) {
+        for (var topic : RestoredTopics.deleted(context().newestImage())) {
             response.addDeletedTopicsBuilder()
                     .setName(topic.name())
                     .setId(topic.id().toString())

@@ -9,6 +9,7 @@ import io.weirlog.log.archive.Loss;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.partition.RestoredTopics;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class BackupVerification {
         image = chosen.image();
         topics = (topic.isPresent()
                         ? Stream.of(BackupTopics.require(image, topic.get()))
-                        : Stream.concat(image.topics().stream(), BackupTopics.deleted(image).stream()))
+                        : Stream.concat(image.topics().stream(), RestoredTopics.deleted(image).stream()))
                 .filter(one -> !one.archive().heads().isEmpty())
                 .toList();
         if (topic.isPresent() && topics.isEmpty()) {

@@ -7,6 +7,7 @@ import io.weirlog.metadata.access.AccessRule;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.v1.RestoreOverview;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -148,7 +149,7 @@ final class MissingEntries {
     }
 
     private static long fingerprint(Object... parts) {
-        return BackupTopics.fingerprint(ByteString.copyFromUtf8(Stream.of(parts)
+        return RestoredTopics.fingerprint(ByteString.copyFromUtf8(Stream.of(parts)
                 .map(String::valueOf)
                 .map(text -> text.length() + ":" + text)
                 .collect(Collectors.joining())));

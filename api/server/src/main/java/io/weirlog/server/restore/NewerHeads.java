@@ -20,6 +20,7 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.archive.StoredHeads;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
@@ -79,7 +80,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
 
     /// The disks have all records of a compacted topic, so its head cannot move without them.
     static boolean isSearched(TopicImage topic) {
-        return TopicConfigs.effective(topic.configs()).isTiered() && !BackupTopics.isImporting(topic);
+        return TopicConfigs.effective(topic.configs()).isTiered() && !RestoredTopics.isImporting(topic);
     }
 
     /// @param versionsEnd uploads from this version on are this history's own

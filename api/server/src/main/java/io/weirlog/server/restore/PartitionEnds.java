@@ -8,6 +8,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.storage.v1.CheckpointEnd;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.Isolation;
@@ -38,7 +39,7 @@ final class PartitionEnds {
         var ends = new ArrayList<CheckpointEnd>();
         var byLeader = new TreeMap<BrokerId, List<ListOffsetsPartition>>();
         for (var topic : image.topics()) {
-            if (!TopicConfigs.effective(topic.configs()).isArchived() || BackupTopics.isImporting(topic)) {
+            if (!TopicConfigs.effective(topic.configs()).isArchived() || RestoredTopics.isImporting(topic)) {
                 continue;
             }
             for (var partition : topic.partitions()) {

@@ -185,6 +185,11 @@ final class ReaderRestore {
             notes.accept(title() + " has no dead topic, because " + settings.getDeadTopic() + " does not exist");
             settings.clearDeadTopic();
         }
+        if (!Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
+                && (settings.hasPaused() || settings.hasMaxCrashes() || settings.hasJitter())) {
+            notes.accept(title() + " has no pause, limit of crashes or jitter, because these need feature level 4");
+            settings.clearPaused().clearMaxCrashes().clearJitter();
+        }
         calls.call(
                 QueueServiceGrpc.getCreateQueueMethod(),
                 CreateQueueRequest.newBuilder()
@@ -209,6 +214,7 @@ final class ReaderRestore {
                 request.addSeeksBuilder()
                         .setTopic(entry.getKey().topic.name())
                         .setPartition(entry.getKey().partition)
+                        .setFirstOffset(entry.getValue().getFirstOffset())
                         .getPositionBuilder()
                         .setOffset(offset(entry));
             }

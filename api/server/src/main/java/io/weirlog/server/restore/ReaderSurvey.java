@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.storage.v1.CheckpointPosition;
 import io.weirlog.storage.v1.CheckpointReader;
 import io.weirlog.v1.DescribeQueueRequest;
@@ -64,10 +65,11 @@ final class ReaderSurvey {
     /// Adds the earlier positions in deleted topics that can be restored, since coordinators drop them at once.
     List<PackedReader> mergedWith(List<PackedReader> previous, MetadataImage image) {
         var restorable = new HashSet<Long>();
-        BackupTopics.deleted(image).forEach(topic -> restorable.add(BackupTopics.fingerprint(Uuids.bytes(topic.id()))));
+        RestoredTopics.deleted(image)
+                .forEach(topic -> restorable.add(RestoredTopics.fingerprint(Uuids.bytes(topic.id()))));
         image.topics().stream()
-                .filter(BackupTopics::isImporting)
-                .forEach(topic -> restorable.add(BackupTopics.sourceFingerprint(topic.id())));
+                .filter(RestoredTopics::isImporting)
+                .forEach(topic -> restorable.add(RestoredTopics.sourceFingerprint(topic.id())));
         var merged = new TreeMap<>(found);
         for (var packed : previous) {
             var reader = packed.unpack();
@@ -82,7 +84,7 @@ final class ReaderSurvey {
                         .collect(Collectors.toSet());
                 reader.getPositionsList().stream()
                         .filter(one -> !present.contains(one.getTopicId())
-                                && restorable.contains(BackupTopics.fingerprint(one.getTopicId())))
+                                && restorable.contains(RestoredTopics.fingerprint(one.getTopicId())))
                         .forEach(next::addPositions);
                 if (next.getPositionsCount() > before) {
                     merged.put(title(reader), PackedReader.of(next.build()));
@@ -147,6 +149,7 @@ final class ReaderSurvey {
             reader.addPositionsBuilder()
                     .setTopicId(partition.getTopicId())
                     .setPartition(partition.getPartition())
+                    .setFirstOffset(partition.getFirstOffset())
                     .setOffset(partition.getStartOffset());
         }
         return reader.build();

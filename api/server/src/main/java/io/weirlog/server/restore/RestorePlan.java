@@ -4,6 +4,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.ClusterRestore;
 import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.RestoreOverview;
@@ -73,10 +74,10 @@ record RestorePlan(
         var bySource = new HashMap<Long, TopicRestore>();
         topics.stream()
                 .filter(TopicRestore::isPending)
-                .forEach(topic -> bySource.put(BackupTopics.sourceFingerprint(topic.id()), topic));
+                .forEach(topic -> bySource.put(RestoredTopics.sourceFingerprint(topic.id()), topic));
         return checkpoint.readers().stream()
                 .map(packed -> new ReaderRestore(
-                        calls, packed, id -> Optional.ofNullable(bySource.get(BackupTopics.fingerprint(id)))))
+                        calls, packed, id -> Optional.ofNullable(bySource.get(RestoredTopics.fingerprint(id)))))
                 .filter(ReaderRestore::isPending)
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
@@ -114,7 +115,7 @@ record RestoreSource(
     }
 
     private static Optional<TopicOrigin> origin(TopicImage topic, BackupFolder backup, RestoreRequest request) {
-        return BackupTopics.origin(topic)
+        return RestoredTopics.origin(topic)
                 .filter(origin -> origin.backup().equals(backup.name())
                         && List.of(origin.sourceName(), origin.source().toString())
                                 .contains(request.getTopic()));
@@ -214,10 +215,10 @@ record RestoreSource(
                         .filter(topic -> request.getNewName().isEmpty()
                                 && topic.archive().id().toString().equals(request.getTopic()))
                         .findFirst())
-                .filter(topic -> BackupTopics.origin(topic).isPresent()
+                .filter(topic -> RestoredTopics.origin(topic).isPresent()
                         ? origin(topic, backup, request).isPresent()
                         : !topic.archive().id().equals(topic.id()));
-        return heir.filter(topic -> !BackupTopics.isFinished(topic))
+        return heir.filter(topic -> !RestoredTopics.isFinished(topic))
                 .or(() -> BackupTopics.findDeleted(image, request.getTopic()))
                 .or(() -> heir)
                 .orElseThrow(

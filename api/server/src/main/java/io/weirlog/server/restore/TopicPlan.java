@@ -15,6 +15,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.server.partition.RestoredTopics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ record TopicPlan(
                 source,
                 name,
                 existing,
-                existing.map(TopicImage::id).orElseGet(() -> BackupTopics.newId(source.id())));
+                existing.map(TopicImage::id).orElseGet(() -> RestoredTopics.newId(source.id())));
     }
 
     boolean isRecorded() {
@@ -56,13 +57,13 @@ record TopicPlan(
     }
 
     private boolean hasBegun() {
-        return existing.filter(topic ->
-                        (from.undeletes() && id.equals(source.id())) || BackupTopics.isRestoredFrom(topic, source.id()))
+        return existing.filter(topic -> (from.undeletes() && id.equals(source.id()))
+                        || RestoredTopics.isRestoredFrom(topic, source.id()))
                 .isPresent();
     }
 
     Optional<TopicOrigin> origin() {
-        return existing.filter(_ -> hasBegun()).flatMap(BackupTopics::origin);
+        return existing.filter(_ -> hasBegun()).flatMap(RestoredTopics::origin);
     }
 
     /// Returns whether the restore of a whole backup has finished this topic before, and it was deleted since.
@@ -85,7 +86,7 @@ record TopicPlan(
                 .map(DeletedArchive::topic)
                 .filter(topic -> !from.isOwn()
                         && topic.archive().id().equals(source.archive().id())
-                        && BackupTopics.isFinished(topic))
+                        && RestoredTopics.isFinished(topic))
                 .findFirst();
     }
 
@@ -111,7 +112,7 @@ record TopicPlan(
 
     /// Returns whether the original was itself the target of an unfinished copy.
     boolean staysClosed() {
-        return !id.equals(source.id()) && BackupTopics.isImporting(source);
+        return !id.equals(source.id()) && RestoredTopics.isImporting(source);
     }
 
     /// Below feature level 4 no range can be given up, so a tiered topic opens with its damage.
@@ -171,7 +172,7 @@ record TopicPlan(
                 .max()
                 .orElseThrow();
         // A copy names no object of its source's ancestors.
-        var folders = isCopied() ? List.of(source.archive().id()) : BackupTopics.folders(source);
+        var folders = isCopied() ? List.of(source.archive().id()) : RestoredTopics.folders(source);
         var origin = new TopicOrigin(
                 from.backup().name(),
                 from.checkpointMillis(),

@@ -9,6 +9,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.MissingCause;
@@ -95,7 +96,7 @@ final class TopicRestore {
 
     /// Leaves the topic alone if another restore has finished it: its readers may have continued since.
     void skipIfFinished(MetadataImage image) {
-        if (image.topic(id()).filter(BackupTopics::isFinished).isPresent()) {
+        if (image.topic(id()).filter(RestoredTopics::isFinished).isPresent()) {
             state = RestoreState.RESTORE_STATE_RESTORED_BEFORE;
         }
     }

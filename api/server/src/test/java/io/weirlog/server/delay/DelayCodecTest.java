@@ -13,6 +13,7 @@ import io.weirlog.v1.Record;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +34,10 @@ class DelayCodecTest {
 
     @Test
     void checkpointsKeepTheirBytes() throws IOException {
-        var checkpoint = new StepLog.Checkpoint(7, 2);
+        var checkpoint = new StepLog.Checkpoint(7, 2, List.of());
         assertEquals(checkpoint, decoded("1204 0807 1002", DelayCodec.encode(checkpoint)));
+        var byTopic = new StepLog.Checkpoint(7, 2, List.of(new StepLog.Drop("t", 2)));
+        assertEquals(byTopic, decoded("120b 0807 1002 1a05 0a0174 1002", DelayCodec.encode(byTopic)));
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.log.fault.FaultyStore;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.server.fixture.TestNode;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.RestoreRequest;
 import java.io.IOException;
@@ -180,7 +181,7 @@ class RestoreFaultsTest {
                     assertEquals(1, ++revoked);
                 }
                 for (var topic : List.of("orders", "prices")) {
-                    if (image.topic(topic).filter(BackupTopics::isFinished).isPresent() && open.add(topic)) {
+                    if (image.topic(topic).filter(RestoredTopics::isFinished).isPresent() && open.add(topic)) {
                         assertEquals(10, records(client, topic).size());
                         assertEquals(10, committed(client, "orders"));
                     }

@@ -198,7 +198,7 @@ public final class ExplainApi {
                                 .filter(QueuePartition::hasProblem)
                                 .flatMap(one -> partition(one.getTopic(), one.getPartition()).stream())
                                 .toList()))
-                        .thenApply(blocking -> QueueCauses.explain(queue, blocking, Instant.now())),
+                        .thenApply(blocking -> QueueCauses.explain(queue, blocking, topics.image(), Instant.now())),
                 problem -> silent(new QueueFinding.NoCoordinator(name, problem.getMessage()), home));
     }
 

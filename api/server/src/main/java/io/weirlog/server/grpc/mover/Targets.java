@@ -8,10 +8,13 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.delay.Parcel;
 import io.weirlog.coordinator.delay.Target;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.relay.Relay;
@@ -43,6 +46,12 @@ final class Targets {
     private final Cache<TopicPartition, Failure> failures =
             CacheBuilder.newBuilder().expireAfterWrite(REMEMBERED_MAX).build();
 
+    /// The search for a successor passes all topics, and millions of parcels may need it.
+    private final Cache<Lookup, Target> deleted =
+            CacheBuilder.newBuilder().maximumSize(1_000).build();
+
+    private record Lookup(long metadataIndex, TopicPartition partition) {}
+
     private record Failure(LeaderEpoch epoch, long firstNanos, long untilNanos) {}
 
     /// @param admitted whether a Write to the partition could begin
@@ -56,14 +65,32 @@ final class Targets {
         var image = topics.image();
         var topic = image.topic(address.partition().topicId());
         if (topic.isEmpty()) {
-            return image.index() >= address.metadataIndex()
-                            && !image.mayAdopt(address.partition().topicId())
-                    ? new Target.Deleted()
-                    : new Target.Unavailable();
+            var id = address.partition();
+            return image.index() < address.metadataIndex() || image.mayAdopt(id.topicId())
+                    ? new Target.Unavailable()
+                    : deleted.asMap().computeIfAbsent(new Lookup(image.index(), id), _ -> ofDeleted(image, address));
         }
         return isAvailable(topic.get(), address.partition().partition())
                 ? limits(topic.get())
                 : new Target.Unavailable();
+    }
+
+    /// Parcels wait while their topic can be restored. They follow only a finished restore, because an unfinished one
+    /// may be deleted and begun again.
+    private static Target ofDeleted(MetadataImage image, Parcel.Address address) {
+        var id = address.partition();
+        var successor = RestoredTopics.successor(image, id.topicId(), address.topic());
+        if (successor.isEmpty() && !RestoredTopics.isRestorable(image, id.topicId(), address.topic())) {
+            return new Target.Deleted(Feature.QUEUE_CONTROLS.isIn(image.featureLevel()));
+        }
+        if (successor.isEmpty() || RestoredTopics.isImporting(successor.get())) {
+            return new Target.Unavailable();
+        }
+        var topic = successor.get();
+        // A restore from an earlier checkpoint may have fewer partitions.
+        var partition = new TopicPartition(
+                topic.id(), id.partition() % topic.partitions().size());
+        return new Target.Restored(new Parcel.Address(partition, topic.name(), image.index()));
     }
 
     Target.Open limits(TopicImage topic) {

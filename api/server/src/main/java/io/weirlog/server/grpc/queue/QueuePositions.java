@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.QueueSettings;
 import io.weirlog.coordinator.queue.Start;
+import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
 import io.weirlog.metadata.core.Feature;
@@ -11,6 +12,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.group.LogEnds;
+import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueueRetention;
 import io.weirlog.server.request.ProblemException;
@@ -134,6 +136,26 @@ final class QueuePositions {
                     .findFirst());
             return found;
         });
+    }
+
+    /// Marks the seek of a restore, which skips only finished jobs and brings back where the queue began.
+    void markRestore(List<QueueSeek> seeks, ChangeQueueRequest.Builder change) {
+        var image = topics.image();
+        if (Feature.QUEUE_CONTROLS.isIn(image.featureLevel())
+                && seeks.stream()
+                        .allMatch(seek -> image.topic(seek.getTopic())
+                                .filter(RestoredTopics::isRestoring)
+                                .isPresent())) {
+            change.setRestores(true);
+            seeks.stream()
+                    .filter(seek -> seek.getFirstOffset() > 0)
+                    .forEach(seek -> change.addBeginningsBuilder()
+                            .setOffset(seek.getFirstOffset())
+                            .getPartitionBuilder()
+                            .setTopicId(Uuids.bytes(
+                                    image.topic(seek.getTopic()).orElseThrow().id()))
+                            .setPartition(seek.getPartition()));
+        }
     }
 
     private void addQueries(Map<TopicPartition, ListOffsetsPartition> queries, String name, QueueSeek seek) {

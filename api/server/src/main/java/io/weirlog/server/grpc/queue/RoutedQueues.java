@@ -241,6 +241,7 @@ final class RoutedQueues implements Queues {
                                 response.addPositions(one.position());
                                 message.addOffsets(one.offset());
                             }
+                            positions.markRestore(request.getSeeksList(), message);
                             response.setDroppedJobs(QueueControls.skippedJobs(queue, response.getPositionsList()));
                             return request.getValidateOnly() || found.isEmpty()
                                     ? CompletableFuture.completedFuture(response.build())

@@ -2,6 +2,7 @@ package io.weirlog.server.grpc.auth;
 
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.fixture.TestNode;
@@ -14,6 +15,7 @@ import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.FindingKind;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.KickQueueRequest;
@@ -92,6 +94,7 @@ class WorkerRightsTest {
         assertEquals(List.of("mail"), TestQueue.texts(jobs.join()));
 
         jobs = waitingTake();
+        assertTrue(owner.findings().contains(FindingKind.FINDING_KIND_QUEUE_TOPIC_FORBIDDEN));
         node.allow(read("pay"));
         assertEquals(List.of("pay"), TestQueue.texts(jobs.join()));
 

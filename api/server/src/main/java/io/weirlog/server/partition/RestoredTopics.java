@@ -1,0 +1,109 @@
+package io.weirlog.server.partition;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.common.TopicId;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.DeletedArchive;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.server.Uuids;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/// Relates restored topics to their sources.
+///
+/// The id of a restored topic is half random, because no id may be used twice (M4). Its other half is a fingerprint of
+/// the source's id. So a repeated restore recognises its own topics, also below feature level 4.
+public final class RestoredTopics {
+    private RestoredTopics() {}
+
+    public static TopicId newId(TopicId source) {
+        return new TopicId(new UUID(UUID.randomUUID().getMostSignificantBits(), fingerprint(Uuids.bytes(source))));
+    }
+
+    public static long fingerprint(ByteString sourceId) {
+        return UUID.nameUUIDFromBytes(sourceId.toByteArray()).getLeastSignificantBits();
+    }
+
+    public static long sourceFingerprint(TopicId restored) {
+        return restored.value().getLeastSignificantBits();
+    }
+
+    public static boolean isRestoredFrom(TopicImage topic, TopicId source) {
+        return sourceFingerprint(topic.id()) == fingerprint(Uuids.bytes(source));
+    }
+
+    public static boolean isImporting(TopicImage topic) {
+        return TopicConfigs.effective(topic.configs()).booleanValue(TopicConfigs.IMPORTING);
+    }
+
+    /// Returns the record of the restore that created the topic. An undeleted topic only inherits its origin.
+    public static Optional<TopicOrigin> origin(TopicImage topic) {
+        return topic.archive().origin().filter(origin -> isRestoredFrom(topic, origin.source()));
+    }
+
+    public static boolean isFinished(TopicImage restored) {
+        return origin(restored).map(TopicOrigin::finished).orElseGet(() -> !isImporting(restored));
+    }
+
+    /// Returns the archive ids under which the topic's objects may lie.
+    public static List<TopicId> folders(TopicImage topic) {
+        return Stream.concat(
+                        Stream.of(topic.archive().id()),
+                        topic.archive().origin().stream().flatMap(origin -> origin.folders().stream()))
+                .distinct()
+                .toList();
+    }
+
+    public static List<TopicImage> deleted(MetadataImage image) {
+        return image.state().archives().deleted().stream()
+                .map(DeletedArchive::topic)
+                .toList();
+    }
+
+    /// Returns whether a restore has created the topic and not finished it. A copy from Kafka is importing too, but it
+    /// has no origin and takes over no archive.
+    public static boolean isRestoring(TopicImage topic) {
+        return origin(topic)
+                        .map(origin -> !origin.finished())
+                        .orElse(!topic.archive().id().equals(topic.id()))
+                && isImporting(topic);
+    }
+
+    /// Returns the topic that continues a deleted one: its restore under the same name, or else the topic that has
+    /// taken over its archive.
+    public static Optional<TopicImage> successor(MetadataImage image, TopicId id, String name) {
+        var line = line(image, id, name);
+        return image.topic(name)
+                .filter(topic -> descendsFrom(topic, line))
+                .or(() -> image.topics().stream()
+                        .filter(topic -> topic.archive().id().equals(id))
+                        .findFirst());
+    }
+
+    /// Returns whether the archive still keeps the deleted topic, or a deleted restore of it.
+    public static boolean isRestorable(MetadataImage image, TopicId id, String name) {
+        var line = line(image, id, name);
+        return deleted(image).stream().anyMatch(topic -> line.contains(topic.id()));
+    }
+
+    /// Returns the id, and the ids of its restores that were deleted again.
+    private static List<TopicId> line(MetadataImage image, TopicId id, String name) {
+        var line = new ArrayList<>(List.of(id));
+        for (var topic : deleted(image)) {
+            if (topic.name().equals(name) && descendsFrom(topic, line)) {
+                line.add(topic.id());
+            }
+        }
+        return line;
+    }
+
+    private static boolean descendsFrom(TopicImage topic, List<TopicId> ancestors) {
+        return ancestors.stream()
+                .anyMatch(id -> isRestoredFrom(topic, id) || folders(topic).contains(id));
+    }
+}

@@ -1,0 +1,127 @@
+package io.weirlog.server.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.RestoreOptions;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.v1.ControlQueueRequest;
+import io.weirlog.v1.JobOutcome;
+import io.weirlog.v1.QueueSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Queues and delayed jobs meet restores.
+@Tag("long")
+@Timeout(120)
+class QueueRestoreTest {
+    private final RestoreScene scene;
+
+    QueueRestoreTest(@TempDir Path folder) throws IOException {
+        scene = new RestoreScene(Files.createDirectory(folder.resolve("store")));
+    }
+
+    @Test
+    void aWorkerGetsNoJobOfATopicUntilItsRestoreHasEnded() throws Exception {
+        try (var node = scene.startNode("node")) {
+            var client = node.client();
+            node.create("mail", 1, RestoreScene.TIERED);
+            scene.archive(node, "mail", 100);
+            var early = scene.files("", ".records");
+            var queue = new TestQueue(node.channel, "mail").create(TestQueue.settings());
+            queue.settle(JobOutcome.JOB_OUTCOME_DONE, queue.take(100));
+            scene.archive(node, "mail", 1);
+            client.admin().deleteTopic("mail");
+
+            // A missing object stops the restore before it sets the queue's position.
+            var last = scene.files("", ".records").stream()
+                    .filter(file -> !early.contains(file))
+                    .findFirst()
+                    .orElseThrow();
+            var hidden = Files.move(last, scene.root().resolveSibling("hidden"));
+            RestoreScene.assertProblem(
+                    "cannot be read", RestoreScene.restore(client, RestoreOptions.deletedTopic("mail")));
+            assertEquals(
+                    0,
+                    queue.take(queue.request().setMaxWait(ProtoTimes.duration(1_500)))
+                            .size());
+
+            Files.move(hidden, last);
+            RestoreScene.restore(client, RestoreOptions.deletedTopic("mail"));
+            assertEquals(100, queue.takeOne().getRecord().getOffset());
+            assertEquals(0, queue.figures().getGoneBy().getSeek());
+        }
+    }
+
+    @Test
+    void delayedJobsWaitForTheRestoreOfTheirTopic() throws Exception {
+        try (var node = scene.startNode("node")) {
+            var client = node.client();
+            var queues = new ArrayList<TestQueue>();
+            Map.of("tiered", RestoreScene.TIERED, "compacted", RestoreScene.COMPACTED)
+                    .forEach((topic, configs) -> {
+                        node.create(topic, 1, configs);
+                        RestoreScene.write(client, topic, 0, 1);
+                        var queue = new TestQueue(node.channel, topic).create(TestQueue.settings());
+                        queue.done(queue.takeOne());
+                        queues.add(queue);
+                    });
+            scene.awaitBackup(client, "tiered", "compacted");
+            for (var queue : queues) {
+                client.queues().put(List.of(ProducerRecord.of(queue.name(), "key", "later")), Duration.ofSeconds(3));
+                client.admin().deleteTopic(queue.name());
+            }
+            for (var queue : queues) {
+                RestoreScene.restore(client, RestoreOptions.deletedTopic(queue.name()));
+            }
+            for (var queue : queues) {
+                assertEquals("later", TestQueue.value(queue.takeOne()));
+            }
+        }
+    }
+
+    @Test
+    void aNewClusterGetsThePauseTheSettingsTheBeginningAndAllWaitingJobs() throws Exception {
+        RestoreOptions options;
+        QueueSettings settings;
+        try (var old = scene.startNode("old")) {
+            old.create("mail", 1, RestoreScene.TIERED);
+            old.write("mail", 0, 0, 5);
+            var wanted = QueueSettings.newBuilder().setMaxCrashes(7).setOrderByKey(true);
+            wanted.getStartBuilder().getLatestBuilder();
+            var queue = new TestQueue(old.channel, "mail").create(wanted);
+            old.client().queues().put(Collections.nCopies(1_000, ProducerRecord.of("mail", "one key", "job")));
+            old.append("mail", 0, "without a key");
+            // The cursor passes all jobs that wait for their key.
+            var jobs = queue.take(2);
+            var pause = ControlQueueRequest.newBuilder().setQueue("mail");
+            pause.getPauseBuilder();
+            queue.stub().controlQueue(pause.build());
+            queue.settle(JobOutcome.JOB_OUTCOME_DONE, jobs);
+            settings = queue.describe().getSettings();
+            scene.awaitBackup(old.client(), "mail");
+            options = RestoreOptions.cluster(scene.backupOf(old.client()).name());
+        }
+        try (var node = scene.startNode("new")) {
+            assertEquals(List.of(), RestoreScene.restore(node.client(), options).problems());
+            var restored = new TestQueue(node.channel, "mail").describe();
+            assertTrue(restored.getSummary().getPaused());
+            assertEquals(settings, restored.getSettings());
+            assertEquals(5, restored.getPartitions(0).getFirstOffset());
+            assertEquals(6, restored.getPartitions(0).getStartOffset());
+            assertEquals(0, restored.getSummary().getFigures().getGone());
+        }
+    }
+}
