@@ -32,6 +32,10 @@ final class ObjectSearch {
     private final Set<String> committed = new HashSet<>();
     private final Set<String> readKeys = new HashSet<>();
     private final Map<String, Candidate> found = new TreeMap<>();
+    private final Set<String> unreadableKeys = new HashSet<>();
+    private final Map<String, Manifest.Page> unreadablePages = new TreeMap<>();
+    /// The listed objects whose offsets are unknown.
+    private final List<ObjectStore.Entry> undescribed = new ArrayList<>();
     /// The latest readable manifest that is not after the lost one, and the end of what was committed before it.
     private Manifest predecessor = Manifest.EMPTY;
 
@@ -67,17 +71,54 @@ final class ObjectSearch {
     }
 
     /// Returns the entries in whose place the lost manifest may have listed an object that cannot be found now, such
-    /// as that of a repair. A sweep may be deleting them.
+    /// as that of a repair or of another attempt. A sweep may be deleting them.
     List<Manifest.Entry> mayBeReplaced(List<Manifest.Entry> entries) {
         var absent = described.values().stream()
                 .map(Manifest.Entry::object)
-                .filter(object -> object.key().startsWith(folder)
-                        && version(object.key()) <= versionMax
-                        && !found.containsKey(object.key()))
+                .filter(object -> mayBeListed(object.key()) && !found.containsKey(object.key()))
                 .toList();
+        var differing = unreadablePages.values().stream()
+                .filter(page -> mayBeListed(page.key()) && !hasDigestOf(page, entries))
+                .toList();
+        boolean isGapless = entries.stream().noneMatch(entry -> entry.object().isGap());
         return entries.stream()
-                .filter(entry -> absent.stream().anyMatch(other -> mayReplace(other, entry.object())))
+                .filter(entry -> absent.stream().anyMatch(other -> mayReplace(other, entry.object()))
+                        || differing.stream().anyMatch(page -> mayListOther(page, entry.object()))
+                        || undescribed.stream().anyMatch(other -> mayBeTwin(other, entry.object(), isGapless)))
                 .toList();
+    }
+
+    private boolean mayBeListed(String key) {
+        return key.startsWith(folder) && version(key) <= versionMax;
+    }
+
+    private static boolean hasDigestOf(Manifest.Page page, List<Manifest.Entry> entries) {
+        long digest = entries.stream()
+                .map(Manifest.Entry::object)
+                .filter(object -> object.offsets().overlaps(page.offsets()))
+                .mapToLong(object -> FolderListing.hash(object.key(), object.sizeBytes()))
+                .sum();
+        return ArchiveKey.parse(page.key())
+                .filter(name -> name.random() == digest)
+                .isPresent();
+    }
+
+    /// Many pages have no digest. So a difference counts only if another page or manifest lists the object.
+    private boolean mayListOther(Manifest.Page page, ArchivedObject object) {
+        return mayBeListed(object.key())
+                && described.containsKey(object.key())
+                && page.offsets().overlaps(object.offsets())
+                && version(page.key()) >= version(object.key());
+    }
+
+    /// Another attempt has the same version. A repair's object is later, and normally has the same size.
+    ///
+    /// @param isGapless false if the unknown object may simply belong into a hole
+    private boolean mayBeTwin(ObjectStore.Entry unknown, ArchivedObject object, boolean isGapless) {
+        long laterBy = version(unknown.key()) - version(object.key());
+        return mayBeListed(unknown.key())
+                && mayBeListed(object.key())
+                && (laterBy == 0 || (laterBy > 0 && isGapless && unknown.sizeBytes() == object.sizeBytes()));
     }
 
     private boolean mayReplace(ArchivedObject other, ArchivedObject object) {
@@ -126,9 +167,12 @@ final class ObjectSearch {
             var key = object.key();
             if (version(key) <= latest && !found.containsKey(key)) {
                 describe(object)
-                        .ifPresent(entry -> found.put(
-                                key,
-                                new Candidate(entry, searched.equals(folder), version(key), committed.contains(key))));
+                        .ifPresentOrElse(
+                                entry -> found.put(
+                                        key,
+                                        new Candidate(
+                                                entry, searched.equals(folder), version(key), committed.contains(key))),
+                                () -> undescribed.add(object));
             }
         }
     }
@@ -145,11 +189,10 @@ final class ObjectSearch {
         if (!readKeys.add(key)) {
             return;
         }
-        var manifest = Loss.attempt(() -> source.read(key)).orElse(Manifest.EMPTY);
+        var manifest = Loss.attempt(() -> source.read(key), _ -> unreadableKeys.add(key))
+                .orElse(Manifest.EMPTY);
         long version = version(key);
-        if (key.startsWith(folder)
-                && version <= versionMax
-                && !manifest.epochs().isEmpty()) {
+        if (mayBeListed(key) && !manifest.epochs().isEmpty()) {
             predecessor = manifest;
             committedEnd = inheritedEnd(manifest, version);
         }
@@ -160,12 +203,15 @@ final class ObjectSearch {
                 if (version(object.key()) < version) {
                     committed.add(object.key());
                 }
-            } else if (key.startsWith(folder) && version <= versionMax) {
+            } else if (mayBeListed(key)) {
                 found.put(object.offsets().toString(), new Candidate(entry, true, version, true));
             }
         }
         for (var page : manifest.pages()) {
             read(page.key());
+            if (unreadableKeys.contains(page.key()) && Placeholder.of(page).isEmpty()) {
+                unreadablePages.put(page.key(), page);
+            }
         }
     }
 

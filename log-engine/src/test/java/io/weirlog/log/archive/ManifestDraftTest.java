@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestDraftTest {
     private final StoredArchive archive = new StoredArchive(8, 3);
@@ -93,6 +95,31 @@ class ManifestDraftTest {
         var chosen = written(open(archive.commitAndLoseManifest())).getLast();
         assertFalse(List.of(twin, archive.objects.getLast()).contains(chosen));
         assertArrayEquals(store.objects().get(twin.key()), store.objects().get(chosen.key()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void anObjectIsCopiedIfItsTwinOrReplacementIsUnreadable(int laterBy) throws Exception {
+        archive.version += laterBy;
+        var other = archive.put(7, "v");
+        store.objects().put(other.key(), new byte[Math.toIntExact(other.sizeBytes())]);
+
+        assertFalse(written(open(archive.commitAndLoseManifest())).contains(archive.objects.getLast()));
+    }
+
+    @Test
+    void anAbandonedUploadIsCopiedIfTheCommittedOneIsHiddenWithItsPage() throws Exception {
+        var head = archive.commit();
+        var page = archive.manifest.pages().getFirst().key();
+        archive.version = ArchiveKey.parse(page).orElseThrow().version();
+        var twin = archive.put(2, "v");
+        var abandoned = new Manifest(List.of(), List.of(new Manifest.Entry(twin, 0)), List.of());
+        store.objects().put(archive.newKey(ArchiveKey.Kind.PAGE), ManifestCodec.encode(abandoned));
+        archive.version = head.version();
+        store.delete(page);
+        store.delete(archive.objects.get(2).key());
+
+        assertFalse(written(open(head)).contains(twin));
     }
 
     @Test
