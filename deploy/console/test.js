@@ -234,7 +234,7 @@ await browse(address, async (page, complaints) => {
   await call('QueueService/CreateQueue', {queue: 'mail', settings: {dead_topic: 'mail.dead', lease: '600s'}});
   await call('queues/mail/put', {records: Array.from({length: 40}, (_, i) => ({value: `letter ${i}`}))});
   await call('queues/mail/put', {records: [{value: 'reminder'}], delay: '1h'});
-  const [buried, , ...finished] = (await call('queues/mail/take', {max_jobs: 12})).jobs.map(job => job.receipt);
+  const [buried, held, ...finished] = (await call('queues/mail/take', {max_jobs: 12})).jobs.map(job => job.receipt);
   await call('queues/mail/settle', {done: finished, settlements: [{receipt: buried, outcome: 'bury'}]});
   await page.getByRole('table', {name: 'Queues'}).locator('.tag.bad').waitFor();
   await photo('queues');
@@ -244,6 +244,18 @@ await browse(address, async (page, complaints) => {
   await photo('queue');
   await press('Kick dead jobs');
   await act({}, /1 dead job again/, 'Kick them', /1 job kicked/, 'kick-dead-jobs');
+  await press('Pause');
+  await act({}, /get no more/, 'Pause it', /mail is paused/, 'pause-a-queue');
+  await page.getByText('Paused: workers get no jobs.').waitFor();
+  await call('queues/mail/settle', {settlements: [{receipt: held, outcome: 'retry', duration: '1h'}]});
+  await press('Retry now');
+  await act({}, /All jobs that wait/, 'Retry', /1 job made ready/, 'retry-jobs');
+  await press('Drop a job');
+  await act({Job: 'mail-0@1'}, /counts as gone/, 'Drop it', /mail-0@1 is dropped/, 'drop-a-job');
+  await page.getByText('1 gone (operator 1)').waitFor();
+  await press('Resume');
+  await act({}, /get jobs again/, 'Resume it', /mail is resumed/, 'resume-a-queue');
+  await page.getByText('Paused: workers get no jobs.').waitFor({state: 'detached'});
 
   await go('topics/orders/traffic', 'orders');
   await page.getByRole('figure', {name: 'Traffic'}).waitFor();

@@ -40,7 +40,7 @@ const commands = {
     await Promise.all(clients.splice(0).map((one) => one.close()));
     consumers.clear();
     taken.clear();
-    return { features: ['queues'] };
+    return { features: ['queues', 'queue-controls'] };
   },
   connect({ addresses }) {
     clients.push(new Client(addresses));
@@ -76,6 +76,12 @@ const commands = {
   close: ({ consumer: name }) => consumers.get(name).consumer.close(),
   create_queue: ({ queue, topic, lease_ms: leaseMs, max_attempts: maxAttempts }) =>
     client().queues.create(queue, { topics: [topic], leaseMs, maxAttempts }),
+  pause_queue: ({ queue }) => client().queues.pause(queue),
+  resume_queue: ({ queue }) => client().queues.resume(queue),
+  async drop_job({ name }) {
+    const [job] = taken.get(name);
+    return { dropped: await client().queues.drop(job.queue, job) };
+  },
   put: ({ topic, records, delay_ms: delayMs }) => client().queues.put(topic, records.map(toRecord), { delayMs }),
   async take({ queue, name, max_jobs: maxJobs, wait_ms: waitMs }) {
     taken.set(name, await client().queues.take(queue, { maxJobs, waitMs }));

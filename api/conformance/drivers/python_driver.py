@@ -55,7 +55,7 @@ class Commands:
         while self.clients:
             self.clients.pop().close()
         self.__init__()
-        return {"features": [] if WRONG else ["queues"]}
+        return {"features": [] if WRONG else ["queues", "queue-controls"]}
 
     def connect(self, addresses, direct=False):
         """Producers go to leaders by themselves, so `direct` changes nothing."""
@@ -134,6 +134,16 @@ class Commands:
 
     def create_queue(self, queue, topic, lease_ms, max_attempts):
         self.client.create_queue(queue, topics=[topic], lease=lease_ms / 1000, max_attempts=max_attempts, dead_topic="")
+
+    def pause_queue(self, queue):
+        self.client.pause_queue(queue)
+
+    def resume_queue(self, queue):
+        self.client.resume_queue(queue)
+
+    def drop_job(self, name):
+        (job,) = self.jobs[name]
+        return {"dropped": self.client.drop_job(job.queue, job.record.topic, job.record.partition, job.record.offset)}
 
     def put(self, topic, records, delay_ms):
         self.client.put(topic, *map(to_record, records), delay=delay_ms / 1000)

@@ -12,6 +12,7 @@ export type { ClientOptions, TlsOptions } from './options';
 export type { Consumer, ConsumerOptions } from './consumer';
 export type { Outcome, Reason } from './errors';
 export type { Acknowledgement, Producer, ProducerOptions } from './producer';
-export type { Job, JobOutcome, QueueFigures, QueueOptions, Queues } from './queues';
+export type { QueueOptions } from './queue-creation';
+export type { Job, JobOutcome, JobPosition, QueueFigures, Queues, QueueStatus } from './queues';
 export type { ConsumedRecord, Data, NewRecord, Position, TopicPartition } from './records';
 export type { JobHandler, WorkOptions } from './worker';

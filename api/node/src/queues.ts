@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { ignoring, pages } from './admin';
+import { pages } from './admin';
 import type { Cluster } from './cluster';
 import type * as contract from './contract';
 import { demand, long, noOthers, whole } from './options';
 import { checkParts } from './problems';
-import { type ConsumedRecord, decodeRecord, type NewRecord, toMessage, toStart } from './records';
+import { createQueue, type QueueOptions } from './queue-creation';
+import { type ConsumedRecord, decodeRecord, type NewRecord, toMessage, type TopicPartition } from './records';
 import { fromMillis } from './wire';
 
 const REASON_CHARACTERS_MAX = 500;
@@ -26,27 +27,25 @@ export interface Job extends ConsumedRecord {
   readonly receipt: Buffer;
 }
 
-export interface QueueOptions {
-  /** The existing topics from which the queue takes jobs. Default: the topic with the queue's name. */
-  topics?: readonly string[];
-  /** Default: `earliest`. */
-  from?: 'earliest' | 'latest' | Date;
-  /** How long a job stays with a worker that has vanished. Default: 30 s. */
-  leaseMs?: number;
-  /** Default: 5. */
-  maxAttempts?: number;
-  /** The wait after the first failed attempt, which doubles with each further one. Default: 1 s. */
-  backoffMs?: number;
-  /** Runs the jobs of one key in order. */
-  orderByKey?: boolean;
-  /** Receives the jobs that were buried or have used all attempts. */
-  deadTopic?: string;
-  /** Leaves an existing queue as it is, instead of throwing `QUEUE_EXISTS`. */
-  ifNotExists?: boolean;
-}
-
 /** The number of jobs in each state. */
 export type QueueFigures = Pick<contract.QueueFigures, 'ready' | 'leased' | 'waiting' | 'delayed' | 'done' | 'dead'>;
+
+/** Accounts for all jobs: put + repeated + kicked = ready + leased + waiting + dying + done + dead + gone. */
+export interface QueueStatus
+  extends QueueFigures, Pick<contract.QueueFigures, 'put' | 'repeated' | 'kicked' | 'dying' | 'deadLetters' | 'gone'> {
+  paused: boolean;
+  /** The gone jobs whose reason is known, such as `{ retention: 3 }`. */
+  goneBy: Record<string, number>;
+}
+
+/** Names a job. A {@link Job} is one too. */
+export type JobPosition = TopicPartition & { offset: number };
+
+function toPosition({ topic, partition, offset }: JobPosition): contract.QueuePosition {
+  // The broker would take a missing number for 0, which names another job.
+  demand(partition !== undefined && offset !== undefined, 'a job is named by topic, partition and offset');
+  return { topic, partition: whole('partition', partition), offset: long('offset', offset) };
+}
 
 export function toJob(queue: string, job: contract.Job): Job {
   return Object.assign(decodeRecord(job, job.record), { queue, attempt: job.attempt, receipt: job.receipt });
@@ -73,18 +72,7 @@ export class Queues {
   }
 
   async create(queue: string, options: QueueOptions = {}): Promise<void> {
-    const { topics = [], from, leaseMs, maxAttempts, backoffMs, orderByKey, deadTopic, ifNotExists, ...rest } = options;
-    noOthers(rest);
-    const settings = {
-      start: from && toStart(from),
-      lease: fromMillis(whole('leaseMs', leaseMs)),
-      maxAttempts: whole('maxAttempts', maxAttempts),
-      backoff: fromMillis(whole('backoffMs', backoffMs)),
-      orderByKey,
-      deadTopic,
-    };
-    const request = { queue, topics: topics.map((topic) => ({ topic })), settings, requestId: randomBytes(16) };
-    await this.#cluster.call('QueueService/CreateQueue', request).catch(ignoring(ifNotExists && 'QUEUE_EXISTS'));
+    await createQueue(this.#cluster, queue, options);
   }
 
   async list(): Promise<string[]> {
@@ -94,9 +82,53 @@ export class Queues {
   }
 
   async describe(queue: string): Promise<QueueFigures> {
-    const { summary } = await this.#cluster.call('QueueService/DescribeQueue', { queue });
-    const { ready = 0, leased = 0, waiting = 0, delayed, done = 0, dead = 0 } = summary?.figures ?? {};
+    const { ready, leased, waiting, delayed, done, dead } = await this.status(queue);
     return { ready, leased, waiting, delayed, done, dead };
+  }
+
+  /** Like {@link describe}, but also says whether the queue is paused, and accounts for all its jobs. */
+  async status(queue: string): Promise<QueueStatus> {
+    const { paused, figures } = (await this.#cluster.call('QueueService/DescribeQueue', { queue })).summary!;
+    const { put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone } = figures!;
+    const goneBy = Object.fromEntries(Object.entries<number>(figures!.goneBy ?? {}).filter(([, jobs]) => jobs > 0));
+    return { paused, put, repeated, kicked, delayed, ready, leased, waiting, dying, done, dead, deadLetters, gone, goneBy };
+  }
+
+  /** Stops handing out jobs until {@link resume}. Puts and settlements go on. */
+  async pause(queue: string): Promise<void> {
+    await this.#control({ queue, pause: {} });
+  }
+
+  async resume(queue: string): Promise<void> {
+    await this.#control({ queue, resume: {} });
+  }
+
+  /** Removes a job, which then counts as gone. Returns false if it was finished. */
+  async drop(queue: string, job: JobPosition): Promise<boolean> {
+    return await this.#control({ queue, dropJob: toPosition(job) }) > 0;
+  }
+
+  /** Ends a job's wait for its retry. Returns false if it was not waiting for one. */
+  async retry(queue: string, job: JobPosition): Promise<boolean> {
+    return await this.#control({ queue, retryJob: toPosition(job) }) > 0;
+  }
+
+  /** Ends the waits of all jobs for their retries, and returns their number. */
+  retryAll(queue: string): Promise<number> {
+    return this.#control({ queue, retryAll: {} });
+  }
+
+  /** Hands out dead jobs again, and returns their number. `redrive` appends them to their original topics. */
+  async kick(queue: string, options: { maxJobs?: number; redrive?: boolean } = {}): Promise<number> {
+    const { maxJobs, redrive, ...rest } = options;
+    noOthers(rest);
+    const limit = { maxJobs: whole('maxJobs', maxJobs, 1) ?? 0 };
+    if (redrive) return this.#control({ queue, redrive: limit });
+    return (await this.#cluster.call('QueueService/KickQueue', { queue, ...limit, requestId: randomBytes(16) })).kicked;
+  }
+
+  async #control(request: Partial<contract.ControlQueueRequest>): Promise<number> {
+    return (await this.#cluster.call('QueueService/ControlQueue', { ...request, requestId: randomBytes(16) })).jobs;
   }
 
   /** Deletes the queue's state. Its topics stay. */

@@ -24,6 +24,7 @@ from ._errors import (
 )
 from ._partitions import Fetched
 from ._producer import Delivery
+from ._queue_control import QueueInfo
 from ._queues import Job
 from ._reading import Assignment
 from ._records import NewRecord, Position, Record, Written
@@ -55,6 +56,7 @@ __all__ = [
     "PartitionLostError",
     "Position",
     "Producer",
+    "QueueInfo",
     "Record",
     "RecordTooLargeError",
     "Retry",

@@ -6,14 +6,17 @@ from typing import Literal, get_args
 
 from ._admin import create_topic, new_request_id
 from ._cluster import Cluster
-from ._errors import AlreadyExistsError
+from ._errors import AlreadyExistsError, WeirlogError
 from ._failure import of_problem
+from ._proto import cluster_pb2
 from ._proto import queue_pb2 as pb
 from ._records import Data, NewRecord, Record, decode, duration, encode_all
+from ._runtime import log
 
 JobOutcome = Literal["done", "retry", "bury", "extend", "release"]
 
 _REASON_CHARACTERS_MAX = 1_000
+_CRASH_LIMIT_LEVEL = 4
 
 
 @dataclass(frozen=True)
@@ -34,6 +37,7 @@ async def create_queue(
     topics: Sequence[str] = (),
     lease: float | None = None,
     max_attempts: int | None = None,
+    max_crashes: int | None = None,
     backoff: float | None = None,
     order_by_key: bool = False,
     dead_topic: str | None = None,
@@ -43,10 +47,13 @@ async def create_queue(
 
     The dead topic is created too. It is NAME.dead by default; with "" dead jobs are only counted.
     """
+    if max_crashes is not None:
+        await _require_crash_limits(cluster)
     dead_topic = f"{name}.dead" if dead_topic is None else dead_topic
     settings = pb.QueueSettings(
         lease=duration(lease),
         max_attempts=max_attempts,
+        max_crashes=max_crashes,
         backoff=duration(backoff),
         order_by_key=order_by_key,
         dead_topic=dead_topic,
@@ -57,10 +64,20 @@ async def create_queue(
     for own in filter(None, ("" if topics else name, dead_topic)):
         await create_topic(cluster, own, exist_ok=True)
     try:
-        await cluster.call("QueueService/CreateQueue", request, pb.CreateQueueResponse)
+        created = await cluster.call("QueueService/CreateQueue", request, pb.CreateQueueResponse)
+        for warning in created.warnings:
+            log.info("%s", warning)
     except AlreadyExistsError:
         if not exist_ok:
             raise
+
+
+async def _require_crash_limits(cluster: Cluster) -> None:
+    """An older broker would ignore the setting."""
+    request = cluster_pb2.DescribeClusterRequest()
+    described = await cluster.call("ClusterService/DescribeCluster", request, cluster_pb2.DescribeClusterResponse)
+    if described.feature_level < _CRASH_LIMIT_LEVEL:
+        raise WeirlogError("UNSUPPORTED", f"max_crashes needs feature level {_CRASH_LIMIT_LEVEL}")
 
 
 async def delete_queue(cluster: Cluster, name: str) -> None:
@@ -78,13 +95,19 @@ async def put(cluster: Cluster, topic: str, *records: NewRecord | Data, delay: f
 
 async def take(cluster: Cluster, queue: str, *, max_jobs: int = 1, wait: float = 20) -> list[Job]:
     """Leases jobs. Waits up to `wait` seconds, at most 60, for the first one."""
+    return [job for job, _ in await take_marked(cluster, queue, max_jobs, wait)]
+
+
+async def take_marked(cluster: Cluster, queue: str, max_jobs: int, wait: float) -> list[tuple[Job, bool]]:
+    """Like `take`, but also says of each job whether it is suspected of crashing workers."""
     request = pb.TakeRequest(queue=queue, max_jobs=max_jobs, max_wait=duration(wait), request_id=new_request_id())
     taken = await cluster.retry(
         lambda to, timeout: to.call("QueueService/Take", request, pb.TakeResponse, timeout + wait)
     )
     lease = taken.lease.ToMilliseconds() / 1000
     return [
-        Job(queue, decode(job.topic, job.partition, job.record), job.attempt, lease, job.receipt) for job in taken.jobs
+        (Job(queue, decode(job.topic, job.partition, job.record), job.attempt, lease, job.receipt), job.suspect)
+        for job in taken.jobs
     ]
 
 

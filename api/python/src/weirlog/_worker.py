@@ -9,12 +9,13 @@ from queue import SimpleQueue
 from time import monotonic
 
 from ._errors import UnavailableError, WeirlogError
-from ._queues import Job, settle, take
+from ._queues import Job, settle, take_marked
 from ._runtime import check_positive, log, wait_for
 from ._session import Session
 
 # A handler that hangs loses its job after this time.
 _HOLD_SECONDS_MAX = 3600
+_DRAIN_SECONDS_MAX = 10
 _JOBS_PER_TAKE_MAX = 10_000
 
 
@@ -112,20 +113,36 @@ class Worker:
             if not free:
                 await asyncio.wait(self._running, return_when=asyncio.FIRST_COMPLETED)
                 continue
-            taking = asyncio.create_task(take(self._cluster, self._queue, max_jobs=free, wait=20 if connected else 0))
+            taking = asyncio.create_task(take_marked(self._cluster, self._queue, free, wait=20 if connected else 0))
             await asyncio.wait([taking, stop], return_when=asyncio.FIRST_COMPLETED)
             # The jobs of an answer in flight would stay leased if the call were cancelled at once.
             await asyncio.wait([taking], timeout=0.5)
             if taking.cancel():
                 return
             try:
-                self._running.update(asyncio.create_task(self._work(job)) for job in taking.result())
+                for job, suspect in taking.result():
+                    if suspect:
+                        await self._work_alone(job)
+                    else:
+                        self._running.add(asyncio.create_task(self._work(job)))
                 connected = True
             except UnavailableError as error:
                 if not connected:
                     raise
                 log.warning("the worker of %s keeps trying: %s", self._queue, error)
                 await wait_for(self._stop, 1)
+
+    async def _work_alone(self, job: Job) -> None:
+        """Runs a job that may crash the process, and takes no other meanwhile.
+
+        The wait for running jobs is short, or one slow job would idle the worker. A job that a crash then interrupts
+        is a suspect itself, so it never runs beside this one again.
+        """
+        if self._running:
+            await asyncio.wait(self._running, timeout=min(job.lease / 3, _DRAIN_SECONDS_MAX))
+        working = asyncio.create_task(self._work(job))
+        self._running.add(working)
+        await asyncio.wait([working], timeout=_HOLD_SECONDS_MAX)
 
     async def _work(self, job: Job) -> None:
         name = f"the job {job.record.topic}-{job.record.partition}@{job.record.offset}"

@@ -9,7 +9,7 @@ from datetime import datetime
 from time import monotonic
 from typing import Concatenate, ParamSpec, Self, Unpack
 
-from . import _admin, _partitions, _queues, _write
+from . import _admin, _partitions, _queue_control, _queues, _write
 from ._base import BaseClient, BaseConsumer, ConsumerOptions, ProducerOptions
 from ._cluster import Cluster
 from ._consumer import ConsumerCore
@@ -180,6 +180,13 @@ class Client(BaseClient):
     delete_group = _method(_admin.delete_group)
     create_queue = _method(_queues.create_queue)
     delete_queue = _method(_queues.delete_queue)
+    describe_queue = _method(_queue_control.describe_queue)
+    pause_queue = _method(_queue_control.pause_queue)
+    resume_queue = _method(_queue_control.resume_queue)
+    kick_queue = _method(_queue_control.kick_queue)
+    drop_job = _method(_queue_control.drop_job)
+    retry_job = _method(_queue_control.retry_job)
+    retry_all_jobs = _method(_queue_control.retry_all_jobs)
     put = _method(_queues.put)
     take = _method(_queues.take)
     settle = _method(_queues.settle)

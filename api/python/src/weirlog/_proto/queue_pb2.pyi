@@ -30,10 +30,12 @@ class AlterQueueRequest(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., set_topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., remove_topics: _Optional[_Iterable[str]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ...) -> None: ...
 
 class AlterQueueResponse(_message.Message):
-    __slots__ = ["coordinator"]
+    __slots__ = ["coordinator", "warnings"]
     COORDINATOR_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
     coordinator: _common_pb2.Leader
-    def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class BlockingJob(_message.Message):
     __slots__ = ["offset", "partition", "topic", "waiting_jobs"]
@@ -46,6 +48,48 @@ class BlockingJob(_message.Message):
     topic: str
     waiting_jobs: int
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., waiting_jobs: _Optional[int] = ...) -> None: ...
+
+class ControlQueueRequest(_message.Message):
+    __slots__ = ["drop_job", "pause", "queue", "redrive", "request_id", "resume", "retry_all", "retry_job"]
+    class Pause(_message.Message):
+        __slots__ = []
+        def __init__(self) -> None: ...
+    class Redrive(_message.Message):
+        __slots__ = ["max_jobs"]
+        MAX_JOBS_FIELD_NUMBER: _ClassVar[int]
+        max_jobs: int
+        def __init__(self, max_jobs: _Optional[int] = ...) -> None: ...
+    class Resume(_message.Message):
+        __slots__ = []
+        def __init__(self) -> None: ...
+    class RetryAll(_message.Message):
+        __slots__ = []
+        def __init__(self) -> None: ...
+    DROP_JOB_FIELD_NUMBER: _ClassVar[int]
+    PAUSE_FIELD_NUMBER: _ClassVar[int]
+    QUEUE_FIELD_NUMBER: _ClassVar[int]
+    REDRIVE_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    RESUME_FIELD_NUMBER: _ClassVar[int]
+    RETRY_ALL_FIELD_NUMBER: _ClassVar[int]
+    RETRY_JOB_FIELD_NUMBER: _ClassVar[int]
+    drop_job: QueuePosition
+    pause: ControlQueueRequest.Pause
+    queue: str
+    redrive: ControlQueueRequest.Redrive
+    request_id: bytes
+    resume: ControlQueueRequest.Resume
+    retry_all: ControlQueueRequest.RetryAll
+    retry_job: QueuePosition
+    def __init__(self, queue: _Optional[str] = ..., request_id: _Optional[bytes] = ..., pause: _Optional[_Union[ControlQueueRequest.Pause, _Mapping]] = ..., resume: _Optional[_Union[ControlQueueRequest.Resume, _Mapping]] = ..., drop_job: _Optional[_Union[QueuePosition, _Mapping]] = ..., retry_job: _Optional[_Union[QueuePosition, _Mapping]] = ..., retry_all: _Optional[_Union[ControlQueueRequest.RetryAll, _Mapping]] = ..., redrive: _Optional[_Union[ControlQueueRequest.Redrive, _Mapping]] = ...) -> None: ...
+
+class ControlQueueResponse(_message.Message):
+    __slots__ = ["coordinator", "jobs"]
+    COORDINATOR_FIELD_NUMBER: _ClassVar[int]
+    JOBS_FIELD_NUMBER: _ClassVar[int]
+    coordinator: _common_pb2.Leader
+    jobs: int
+    def __init__(self, jobs: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class CreateQueueRequest(_message.Message):
     __slots__ = ["queue", "request_id", "settings", "topics"]
@@ -60,10 +104,12 @@ class CreateQueueRequest(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
 
 class CreateQueueResponse(_message.Message):
-    __slots__ = ["coordinator"]
+    __slots__ = ["coordinator", "warnings"]
     COORDINATOR_FIELD_NUMBER: _ClassVar[int]
+    WARNINGS_FIELD_NUMBER: _ClassVar[int]
     coordinator: _common_pb2.Leader
-    def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
+    warnings: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class DeleteQueueRequest(_message.Message):
     __slots__ = ["queue"]
@@ -84,9 +130,10 @@ class DescribeQueueRequest(_message.Message):
     def __init__(self, queue: _Optional[str] = ...) -> None: ...
 
 class DescribeQueueResponse(_message.Message):
-    __slots__ = ["blocking_job", "full", "memory_bytes", "memory_full", "missing_topics", "partitions", "settings", "summary", "workers"]
+    __slots__ = ["blocking_job", "full", "letter_obstacles", "memory_bytes", "memory_full", "missing_topics", "partitions", "settings", "summary", "workers"]
     BLOCKING_JOB_FIELD_NUMBER: _ClassVar[int]
     FULL_FIELD_NUMBER: _ClassVar[int]
+    LETTER_OBSTACLES_FIELD_NUMBER: _ClassVar[int]
     MEMORY_BYTES_FIELD_NUMBER: _ClassVar[int]
     MEMORY_FULL_FIELD_NUMBER: _ClassVar[int]
     MISSING_TOPICS_FIELD_NUMBER: _ClassVar[int]
@@ -96,6 +143,7 @@ class DescribeQueueResponse(_message.Message):
     WORKERS_FIELD_NUMBER: _ClassVar[int]
     blocking_job: BlockingJob
     full: bool
+    letter_obstacles: _containers.RepeatedCompositeFieldContainer[LetterObstacle]
     memory_bytes: int
     memory_full: bool
     missing_topics: _containers.RepeatedScalarFieldContainer[str]
@@ -103,21 +151,39 @@ class DescribeQueueResponse(_message.Message):
     settings: QueueSettings
     summary: QueueSummary
     workers: _containers.RepeatedCompositeFieldContainer[QueueWorker]
-    def __init__(self, summary: _Optional[_Union[QueueSummary, _Mapping]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[QueuePartition, _Mapping]]] = ..., full: bool = ..., blocking_job: _Optional[_Union[BlockingJob, _Mapping]] = ..., memory_full: bool = ..., memory_bytes: _Optional[int] = ..., missing_topics: _Optional[_Iterable[str]] = ..., workers: _Optional[_Iterable[_Union[QueueWorker, _Mapping]]] = ...) -> None: ...
+    def __init__(self, summary: _Optional[_Union[QueueSummary, _Mapping]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., partitions: _Optional[_Iterable[_Union[QueuePartition, _Mapping]]] = ..., full: bool = ..., blocking_job: _Optional[_Union[BlockingJob, _Mapping]] = ..., memory_full: bool = ..., memory_bytes: _Optional[int] = ..., missing_topics: _Optional[_Iterable[str]] = ..., workers: _Optional[_Iterable[_Union[QueueWorker, _Mapping]]] = ..., letter_obstacles: _Optional[_Iterable[_Union[LetterObstacle, _Mapping]]] = ...) -> None: ...
+
+class GoneJobs(_message.Message):
+    __slots__ = ["compaction", "deletion", "operator", "retention", "seek", "truncation"]
+    COMPACTION_FIELD_NUMBER: _ClassVar[int]
+    DELETION_FIELD_NUMBER: _ClassVar[int]
+    OPERATOR_FIELD_NUMBER: _ClassVar[int]
+    RETENTION_FIELD_NUMBER: _ClassVar[int]
+    SEEK_FIELD_NUMBER: _ClassVar[int]
+    TRUNCATION_FIELD_NUMBER: _ClassVar[int]
+    compaction: int
+    deletion: int
+    operator: int
+    retention: int
+    seek: int
+    truncation: int
+    def __init__(self, retention: _Optional[int] = ..., compaction: _Optional[int] = ..., seek: _Optional[int] = ..., operator: _Optional[int] = ..., deletion: _Optional[int] = ..., truncation: _Optional[int] = ...) -> None: ...
 
 class Job(_message.Message):
-    __slots__ = ["attempt", "partition", "receipt", "record", "topic"]
+    __slots__ = ["attempt", "partition", "receipt", "record", "suspect", "topic"]
     ATTEMPT_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     RECEIPT_FIELD_NUMBER: _ClassVar[int]
     RECORD_FIELD_NUMBER: _ClassVar[int]
+    SUSPECT_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     attempt: int
     partition: int
     receipt: bytes
     record: _common_pb2.ConsumedRecord
+    suspect: bool
     topic: str
-    def __init__(self, receipt: _Optional[bytes] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.ConsumedRecord, _Mapping]] = ..., attempt: _Optional[int] = ...) -> None: ...
+    def __init__(self, receipt: _Optional[bytes] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.ConsumedRecord, _Mapping]] = ..., attempt: _Optional[int] = ..., suspect: bool = ...) -> None: ...
 
 class KickQueueRequest(_message.Message):
     __slots__ = ["max_jobs", "queue", "request_id"]
@@ -136,6 +202,31 @@ class KickQueueResponse(_message.Message):
     coordinator: _common_pb2.Leader
     kicked: int
     def __init__(self, kicked: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
+
+class LetterObstacle(_message.Message):
+    __slots__ = ["kind", "message", "offset", "partition", "topic"]
+    class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    KIND_FORBIDDEN: LetterObstacle.Kind
+    KIND_FULL: LetterObstacle.Kind
+    KIND_KEY_REQUIRED: LetterObstacle.Kind
+    KIND_NO_ORIGIN: LetterObstacle.Kind
+    KIND_NO_RECEIVER: LetterObstacle.Kind
+    KIND_TOO_LARGE: LetterObstacle.Kind
+    KIND_UNAVAILABLE: LetterObstacle.Kind
+    KIND_UNREADABLE: LetterObstacle.Kind
+    KIND_UNSPECIFIED: LetterObstacle.Kind
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    kind: LetterObstacle.Kind
+    message: str
+    offset: int
+    partition: int
+    topic: str
+    def __init__(self, kind: _Optional[_Union[LetterObstacle.Kind, str]] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., message: _Optional[str] = ...) -> None: ...
 
 class ListQueuesRequest(_message.Message):
     __slots__ = ["page_size", "page_token"]
@@ -192,41 +283,55 @@ class PutResponse(_message.Message):
     def __init__(self, records: _Optional[_Iterable[_Union[PutRecords, _Mapping]]] = ..., due_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., repeated: bool = ...) -> None: ...
 
 class QueueFigures(_message.Message):
-    __slots__ = ["blocked", "dead", "dead_letters", "delayed", "done", "dying", "expired", "gone", "leased", "oldest_age", "pending", "ready", "retried", "waiting"]
+    __slots__ = ["blocked", "dead", "dead_letters", "delayed", "delayed_gone", "done", "dying", "expired", "gone", "gone_by", "kicked", "leased", "oldest_age", "pending", "put", "ready", "repeated", "retried", "suspects", "waiting"]
     BLOCKED_FIELD_NUMBER: _ClassVar[int]
     DEAD_FIELD_NUMBER: _ClassVar[int]
     DEAD_LETTERS_FIELD_NUMBER: _ClassVar[int]
     DELAYED_FIELD_NUMBER: _ClassVar[int]
+    DELAYED_GONE_FIELD_NUMBER: _ClassVar[int]
     DONE_FIELD_NUMBER: _ClassVar[int]
     DYING_FIELD_NUMBER: _ClassVar[int]
     EXPIRED_FIELD_NUMBER: _ClassVar[int]
+    GONE_BY_FIELD_NUMBER: _ClassVar[int]
     GONE_FIELD_NUMBER: _ClassVar[int]
+    KICKED_FIELD_NUMBER: _ClassVar[int]
     LEASED_FIELD_NUMBER: _ClassVar[int]
     OLDEST_AGE_FIELD_NUMBER: _ClassVar[int]
     PENDING_FIELD_NUMBER: _ClassVar[int]
+    PUT_FIELD_NUMBER: _ClassVar[int]
     READY_FIELD_NUMBER: _ClassVar[int]
+    REPEATED_FIELD_NUMBER: _ClassVar[int]
     RETRIED_FIELD_NUMBER: _ClassVar[int]
+    SUSPECTS_FIELD_NUMBER: _ClassVar[int]
     WAITING_FIELD_NUMBER: _ClassVar[int]
     blocked: int
     dead: int
     dead_letters: int
     delayed: int
+    delayed_gone: int
     done: int
     dying: int
     expired: int
     gone: int
+    gone_by: GoneJobs
+    kicked: int
     leased: int
     oldest_age: _duration_pb2.Duration
     pending: int
+    put: int
     ready: int
+    repeated: int
     retried: int
+    suspects: int
     waiting: int
-    def __init__(self, ready: _Optional[int] = ..., leased: _Optional[int] = ..., waiting: _Optional[int] = ..., delayed: _Optional[int] = ..., dead: _Optional[int] = ..., gone: _Optional[int] = ..., done: _Optional[int] = ..., dying: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., blocked: _Optional[int] = ..., pending: _Optional[int] = ..., retried: _Optional[int] = ..., expired: _Optional[int] = ..., dead_letters: _Optional[int] = ...) -> None: ...
+    def __init__(self, ready: _Optional[int] = ..., leased: _Optional[int] = ..., waiting: _Optional[int] = ..., delayed: _Optional[int] = ..., dead: _Optional[int] = ..., gone: _Optional[int] = ..., done: _Optional[int] = ..., dying: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., blocked: _Optional[int] = ..., pending: _Optional[int] = ..., retried: _Optional[int] = ..., expired: _Optional[int] = ..., dead_letters: _Optional[int] = ..., gone_by: _Optional[_Union[GoneJobs, _Mapping]] = ..., put: _Optional[int] = ..., repeated: _Optional[int] = ..., kicked: _Optional[int] = ..., suspects: _Optional[int] = ..., delayed_gone: _Optional[int] = ...) -> None: ...
 
 class QueuePartition(_message.Message):
-    __slots__ = ["end_offset", "figures", "last_leader_epoch", "next_offset", "of_dead_topic", "oldest_age", "open_jobs", "partition", "problem", "start_offset", "topic", "topic_id"]
+    __slots__ = ["end_offset", "figures", "first_offset", "forbidden", "last_leader_epoch", "next_offset", "of_dead_topic", "oldest_age", "open_jobs", "partition", "problem", "start_offset", "topic", "topic_id"]
     END_OFFSET_FIELD_NUMBER: _ClassVar[int]
     FIGURES_FIELD_NUMBER: _ClassVar[int]
+    FIRST_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    FORBIDDEN_FIELD_NUMBER: _ClassVar[int]
     LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
     OF_DEAD_TOPIC_FIELD_NUMBER: _ClassVar[int]
@@ -239,6 +344,8 @@ class QueuePartition(_message.Message):
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     end_offset: int
     figures: QueueFigures
+    first_offset: int
+    forbidden: bool
     last_leader_epoch: int
     next_offset: int
     of_dead_topic: bool
@@ -249,7 +356,7 @@ class QueuePartition(_message.Message):
     start_offset: int
     topic: str
     topic_id: bytes
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., end_offset: _Optional[int] = ..., open_jobs: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., of_dead_topic: bool = ..., last_leader_epoch: _Optional[int] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., end_offset: _Optional[int] = ..., open_jobs: _Optional[int] = ..., oldest_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., of_dead_topic: bool = ..., last_leader_epoch: _Optional[int] = ..., first_offset: _Optional[int] = ..., forbidden: bool = ...) -> None: ...
 
 class QueuePosition(_message.Message):
     __slots__ = ["offset", "partition", "topic"]
@@ -262,17 +369,19 @@ class QueuePosition(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ...) -> None: ...
 
 class QueueSeek(_message.Message):
-    __slots__ = ["partition", "position", "topic"]
+    __slots__ = ["first_offset", "partition", "position", "topic"]
+    FIRST_OFFSET_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
+    first_offset: int
     partition: int
     position: _consumer_pb2.StartPosition
     topic: str
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., position: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., position: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., first_offset: _Optional[int] = ...) -> None: ...
 
 class QueueSettings(_message.Message):
-    __slots__ = ["backoff", "dead_topic", "isolation", "lease", "max_attempts", "max_backoff", "max_open_jobs", "order_by_key", "share_configs", "start", "start_ago"]
+    __slots__ = ["backoff", "dead_topic", "isolation", "jitter", "lease", "max_attempts", "max_backoff", "max_crashes", "max_open_jobs", "order_by_key", "paused", "share_configs", "start", "start_ago"]
     class ShareConfigsEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -283,40 +392,50 @@ class QueueSettings(_message.Message):
     BACKOFF_FIELD_NUMBER: _ClassVar[int]
     DEAD_TOPIC_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_FIELD_NUMBER: _ClassVar[int]
+    JITTER_FIELD_NUMBER: _ClassVar[int]
     LEASE_FIELD_NUMBER: _ClassVar[int]
     MAX_ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
     MAX_BACKOFF_FIELD_NUMBER: _ClassVar[int]
+    MAX_CRASHES_FIELD_NUMBER: _ClassVar[int]
     MAX_OPEN_JOBS_FIELD_NUMBER: _ClassVar[int]
     ORDER_BY_KEY_FIELD_NUMBER: _ClassVar[int]
+    PAUSED_FIELD_NUMBER: _ClassVar[int]
     SHARE_CONFIGS_FIELD_NUMBER: _ClassVar[int]
     START_AGO_FIELD_NUMBER: _ClassVar[int]
     START_FIELD_NUMBER: _ClassVar[int]
     backoff: _duration_pb2.Duration
     dead_topic: str
     isolation: _common_pb2.Isolation
+    jitter: bool
     lease: _duration_pb2.Duration
     max_attempts: int
     max_backoff: _duration_pb2.Duration
+    max_crashes: int
     max_open_jobs: int
     order_by_key: bool
+    paused: bool
     share_configs: _containers.ScalarMap[str, str]
     start: _consumer_pb2.StartPosition
     start_ago: _duration_pb2.Duration
-    def __init__(self, lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_attempts: _Optional[int] = ..., backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_open_jobs: _Optional[int] = ..., order_by_key: bool = ..., dead_topic: _Optional[str] = ..., start: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., share_configs: _Optional[_Mapping[str, str]] = ..., start_ago: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., isolation: _Optional[_Union[_common_pb2.Isolation, str]] = ...) -> None: ...
+    def __init__(self, lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_attempts: _Optional[int] = ..., backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_backoff: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_open_jobs: _Optional[int] = ..., order_by_key: bool = ..., dead_topic: _Optional[str] = ..., start: _Optional[_Union[_consumer_pb2.StartPosition, _Mapping]] = ..., share_configs: _Optional[_Mapping[str, str]] = ..., start_ago: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., isolation: _Optional[_Union[_common_pb2.Isolation, str]] = ..., max_crashes: _Optional[int] = ..., paused: bool = ..., jitter: bool = ...) -> None: ...
 
 class QueueSummary(_message.Message):
-    __slots__ = ["coordinator", "figures", "idle_workers", "queue", "topics"]
+    __slots__ = ["coordinator", "drops_dead_jobs", "figures", "idle_workers", "paused", "queue", "topics"]
     COORDINATOR_FIELD_NUMBER: _ClassVar[int]
+    DROPS_DEAD_JOBS_FIELD_NUMBER: _ClassVar[int]
     FIGURES_FIELD_NUMBER: _ClassVar[int]
     IDLE_WORKERS_FIELD_NUMBER: _ClassVar[int]
+    PAUSED_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
     coordinator: _common_pb2.Leader
+    drops_dead_jobs: bool
     figures: QueueFigures
     idle_workers: int
+    paused: bool
     queue: str
     topics: _containers.RepeatedCompositeFieldContainer[QueueTopic]
-    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., idle_workers: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., figures: _Optional[_Union[QueueFigures, _Mapping]] = ..., idle_workers: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., paused: bool = ..., drops_dead_jobs: bool = ...) -> None: ...
 
 class QueueTopic(_message.Message):
     __slots__ = ["priority", "topic"]
@@ -333,6 +452,14 @@ class QueueWorker(_message.Message):
     leased: int
     name: str
     def __init__(self, name: _Optional[str] = ..., leased: _Optional[int] = ...) -> None: ...
+
+class ReceiptRange(_message.Message):
+    __slots__ = ["count", "first"]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    FIRST_FIELD_NUMBER: _ClassVar[int]
+    count: int
+    first: bytes
+    def __init__(self, first: _Optional[bytes] = ..., count: _Optional[int] = ...) -> None: ...
 
 class RefusedReceipt(_message.Message):
     __slots__ = ["problem", "receipt"]
@@ -353,12 +480,14 @@ class SeekQueueRequest(_message.Message):
     def __init__(self, queue: _Optional[str] = ..., seeks: _Optional[_Iterable[_Union[QueueSeek, _Mapping]]] = ..., validate_only: bool = ...) -> None: ...
 
 class SeekQueueResponse(_message.Message):
-    __slots__ = ["coordinator", "positions"]
+    __slots__ = ["coordinator", "dropped_jobs", "positions"]
     COORDINATOR_FIELD_NUMBER: _ClassVar[int]
+    DROPPED_JOBS_FIELD_NUMBER: _ClassVar[int]
     POSITIONS_FIELD_NUMBER: _ClassVar[int]
     coordinator: _common_pb2.Leader
+    dropped_jobs: int
     positions: _containers.RepeatedCompositeFieldContainer[QueuePosition]
-    def __init__(self, positions: _Optional[_Iterable[_Union[QueuePosition, _Mapping]]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
+    def __init__(self, positions: _Optional[_Iterable[_Union[QueuePosition, _Mapping]]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., dropped_jobs: _Optional[int] = ...) -> None: ...
 
 class SettleRequest(_message.Message):
     __slots__ = ["done", "queue", "settlements"]
@@ -423,20 +552,22 @@ class TakeResponse(_message.Message):
     def __init__(self, jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., refused: _Optional[_Iterable[_Union[RefusedReceipt, _Mapping]]] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class WorkInitial(_message.Message):
-    __slots__ = ["client_id", "credit", "lease", "max_bytes", "max_hold", "queue"]
+    __slots__ = ["client_id", "credit", "lease", "max_bytes", "max_hold", "max_range_bytes", "queue"]
     CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
     CREDIT_FIELD_NUMBER: _ClassVar[int]
     LEASE_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
     MAX_HOLD_FIELD_NUMBER: _ClassVar[int]
+    MAX_RANGE_BYTES_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     client_id: str
     credit: int
     lease: _duration_pb2.Duration
     max_bytes: int
     max_hold: _duration_pb2.Duration
+    max_range_bytes: int
     queue: str
-    def __init__(self, queue: _Optional[str] = ..., client_id: _Optional[str] = ..., credit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_hold: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., client_id: _Optional[str] = ..., credit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_hold: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_range_bytes: _Optional[int] = ...) -> None: ...
 
 class WorkInitialized(_message.Message):
     __slots__ = ["broker_id", "coordinator", "heartbeat_interval", "lease"]
@@ -456,6 +587,22 @@ class WorkJobs(_message.Message):
     jobs: _containers.RepeatedCompositeFieldContainer[Job]
     def __init__(self, jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ...) -> None: ...
 
+class WorkRange(_message.Message):
+    __slots__ = ["attempt", "base_offset", "batches", "partition", "receipts", "topic"]
+    ATTEMPT_FIELD_NUMBER: _ClassVar[int]
+    BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    BATCHES_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_FIELD_NUMBER: _ClassVar[int]
+    RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    attempt: int
+    base_offset: int
+    batches: bytes
+    partition: int
+    receipts: ReceiptRange
+    topic: str
+    def __init__(self, receipts: _Optional[_Union[ReceiptRange, _Mapping]] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., base_offset: _Optional[int] = ..., attempt: _Optional[int] = ..., batches: _Optional[bytes] = ...) -> None: ...
+
 class WorkRequest(_message.Message):
     __slots__ = ["initial", "update"]
     INITIAL_FIELD_NUMBER: _ClassVar[int]
@@ -465,20 +612,22 @@ class WorkRequest(_message.Message):
     def __init__(self, initial: _Optional[_Union[WorkInitial, _Mapping]] = ..., update: _Optional[_Union[WorkUpdate, _Mapping]] = ...) -> None: ...
 
 class WorkResponse(_message.Message):
-    __slots__ = ["draining", "heartbeat", "initial", "jobs", "settled", "throttled"]
+    __slots__ = ["draining", "heartbeat", "initial", "jobs", "ranges", "settled", "throttled"]
     DRAINING_FIELD_NUMBER: _ClassVar[int]
     HEARTBEAT_FIELD_NUMBER: _ClassVar[int]
     INITIAL_FIELD_NUMBER: _ClassVar[int]
     JOBS_FIELD_NUMBER: _ClassVar[int]
+    RANGES_FIELD_NUMBER: _ClassVar[int]
     SETTLED_FIELD_NUMBER: _ClassVar[int]
     THROTTLED_FIELD_NUMBER: _ClassVar[int]
     draining: _producer_pb2.Draining
     heartbeat: _producer_pb2.Heartbeat
     initial: WorkInitialized
     jobs: WorkJobs
+    ranges: _containers.RepeatedCompositeFieldContainer[WorkRange]
     settled: WorkSettled
     throttled: _producer_pb2.Throttled
-    def __init__(self, initial: _Optional[_Union[WorkInitialized, _Mapping]] = ..., jobs: _Optional[_Union[WorkJobs, _Mapping]] = ..., settled: _Optional[_Union[WorkSettled, _Mapping]] = ..., heartbeat: _Optional[_Union[_producer_pb2.Heartbeat, _Mapping]] = ..., draining: _Optional[_Union[_producer_pb2.Draining, _Mapping]] = ..., throttled: _Optional[_Union[_producer_pb2.Throttled, _Mapping]] = ...) -> None: ...
+    def __init__(self, initial: _Optional[_Union[WorkInitialized, _Mapping]] = ..., jobs: _Optional[_Union[WorkJobs, _Mapping]] = ..., settled: _Optional[_Union[WorkSettled, _Mapping]] = ..., heartbeat: _Optional[_Union[_producer_pb2.Heartbeat, _Mapping]] = ..., draining: _Optional[_Union[_producer_pb2.Draining, _Mapping]] = ..., throttled: _Optional[_Union[_producer_pb2.Throttled, _Mapping]] = ..., ranges: _Optional[_Iterable[_Union[WorkRange, _Mapping]]] = ...) -> None: ...
 
 class WorkSettled(_message.Message):
     __slots__ = ["refused", "update_id"]
@@ -489,18 +638,20 @@ class WorkSettled(_message.Message):
     def __init__(self, update_id: _Optional[int] = ..., refused: _Optional[_Iterable[_Union[RefusedReceipt, _Mapping]]] = ...) -> None: ...
 
 class WorkUpdate(_message.Message):
-    __slots__ = ["cancel_credit", "credit", "done", "settlements", "update_id"]
+    __slots__ = ["cancel_credit", "credit", "done", "done_ranges", "settlements", "update_id"]
     CANCEL_CREDIT_FIELD_NUMBER: _ClassVar[int]
     CREDIT_FIELD_NUMBER: _ClassVar[int]
     DONE_FIELD_NUMBER: _ClassVar[int]
+    DONE_RANGES_FIELD_NUMBER: _ClassVar[int]
     SETTLEMENTS_FIELD_NUMBER: _ClassVar[int]
     UPDATE_ID_FIELD_NUMBER: _ClassVar[int]
     cancel_credit: bool
     credit: int
     done: _containers.RepeatedScalarFieldContainer[bytes]
+    done_ranges: _containers.RepeatedCompositeFieldContainer[ReceiptRange]
     settlements: _containers.RepeatedCompositeFieldContainer[Settlement]
     update_id: int
-    def __init__(self, done: _Optional[_Iterable[bytes]] = ..., settlements: _Optional[_Iterable[_Union[Settlement, _Mapping]]] = ..., credit: _Optional[int] = ..., update_id: _Optional[int] = ..., cancel_credit: bool = ...) -> None: ...
+    def __init__(self, done: _Optional[_Iterable[bytes]] = ..., settlements: _Optional[_Iterable[_Union[Settlement, _Mapping]]] = ..., credit: _Optional[int] = ..., update_id: _Optional[int] = ..., cancel_credit: bool = ..., done_ranges: _Optional[_Iterable[_Union[ReceiptRange, _Mapping]]] = ...) -> None: ...
 
 class JobOutcome(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

@@ -24,7 +24,8 @@ class ConformanceTest {
     private static final Set<String> NOT_IN_JAVA = Set.of("idempotent-retry", "reused-sequence", "compare-and-append");
 
     /// The driver in C++ does not announce queues, like those written for released versions.
-    private static final Set<String> NOT_IN_CPP = Set.of("queue-outcomes", "queue-stale-receipt", "queue-delay");
+    private static final Set<String> NOT_IN_CPP =
+            Set.of("queue-outcomes", "queue-stale-receipt", "queue-delay", "queue-controls");
     /// Whether these fail depends on what is under way when a node goes.
     private static final Set<String> CHANCE = Set.of("leader-killed", "broker-stopped");
 

@@ -40,9 +40,17 @@ public final class QueueSettings {
             return this;
         }
 
-        /// Sets the number of failed deliveries after which a job is dead. The default is 5.
+        /// Sets the number of failed deliveries after which a job is dead. The default is 300, and 5 with an explicit
+        /// backoff or below feature level 4.
         public Builder maxAttempts(int attempts) {
             proto.setMaxAttempts(attempts);
+            return this;
+        }
+
+        /// Sets the number of deliveries in a row that may end without a settlement before a job is dead. The default
+        /// is 5 if [#maxAttempts] is not set. The least limit is 2, and 0 removes it. Needs feature level 4.
+        public Builder maxCrashes(int crashes) {
+            proto.setMaxCrashes(crashes);
             return this;
         }
 
@@ -52,7 +60,8 @@ public final class QueueSettings {
             return this;
         }
 
-        /// The longest wait between attempts; default 5 minutes.
+        /// The longest wait between attempts; default 1 minute, and 5 with [#maxAttempts] or [#backoff], or below
+        /// feature level 4.
         public Builder maxBackoff(Duration wait) {
             proto.setMaxBackoff(ToProto.duration(wait));
             return this;

@@ -1,18 +1,14 @@
 package io.weirlog.client;
 
-import io.weirlog.v1.AlterQueueRequest;
-import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.DeleteQueueRequest;
 import io.weirlog.v1.DeleteQueueResponse;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.JobReceipts;
 import io.weirlog.v1.KickQueueRequest;
-import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.PutRequest;
-import io.weirlog.v1.QueueSeek;
 import io.weirlog.v1.QueueServiceGrpc;
-import io.weirlog.v1.SeekQueueRequest;
 import io.weirlog.v1.SettleRequest;
 import io.weirlog.v1.TakeRequest;
 import io.weirlog.v1.TransactionServiceGrpc;
@@ -20,32 +16,34 @@ import io.weirlog.v1.WriteRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Manages work queues, and puts, takes and settles their jobs. [WeirlogClient#worker] takes and settles by itself.
 ///
 /// Every call blocks for at most the client's request timeout, and throws a [WeirlogException] if it fails.
 /// Thread-safe.
 public final class Queues {
-    private static final String DEAD_SUFFIX = ".dead";
+    private static final Logger LOG = LoggerFactory.getLogger(Queues.class);
 
     /// Shorter than the time after which [UnaryCalls] asks another broker.
     private static final long TAKE_WAIT_NANOS_MAX = UnaryCalls.attempt(0).toNanos() / 2;
 
     private final UnaryCalls calls;
-    private final Admin admin;
+    private final QueueAdmin admin;
     private final Duration timeout;
 
     Queues(UnaryCalls calls, Admin admin) {
         this.calls = calls;
-        this.admin = admin;
+        this.admin = new QueueAdmin(calls, admin);
         this.timeout = calls.connections().config().requestTimeout();
     }
 
@@ -57,23 +55,18 @@ public final class Queues {
         create(queue, Map.of(), QueueSettings.builder().build());
     }
 
-    /// Creates a queue, and its dead topic if that is missing.
+    /// Creates a queue, and its dead topic if that is missing. Logs the broker's warnings at INFO.
     ///
     /// @param topics existing topics with their priorities, of which the highest goes first. Empty: the topic with
-    ///     the
-    ///     queue's name, which is created if it is missing
+    ///     the queue's name, which is created if it is missing
     /// @throws WeirlogException `QUEUE_EXISTS`, `UNKNOWN_TOPIC`
     public void create(String queue, Map<String, Integer> topics, QueueSettings settings) {
-        var dead = settings.proto().hasDeadTopic() ? settings.proto().getDeadTopic() : queue + DEAD_SUFFIX;
-        var request = CreateQueueRequest.newBuilder()
-                .setQueue(queue)
-                .addAllTopics(QueueProtos.topics(topics))
-                .setSettings(settings.proto().toBuilder().setDeadTopic(dead))
-                .setRequestId(ToProto.newRequestId())
-                .build();
-        creatingTopics(
-                topics.isEmpty() ? List.of(queue, dead) : List.of(dead),
-                () -> calls.call(QueueServiceGrpc.getCreateQueueMethod(), request, timeout));
+        create(queue, topics, settings, LOG::info);
+    }
+
+    /// @param warnings gets a sentence about each setting that can lose jobs
+    public void create(String queue, Map<String, Integer> topics, QueueSettings settings, Consumer<String> warnings) {
+        admin.create(queue, topics, settings).forEach(warnings);
     }
 
     /// Changes a queue. A new dead topic is created if it is missing.
@@ -81,65 +74,46 @@ public final class Queues {
     /// @param topics to add, or to give another priority
     /// @param removedTopics the queue forgets its positions and unfinished jobs in these
     public void alter(String queue, Map<String, Integer> topics, Set<String> removedTopics, QueueSettings settings) {
-        var request = AlterQueueRequest.newBuilder()
-                .setQueue(queue)
-                .addAllSetTopics(QueueProtos.topics(topics))
-                .addAllRemoveTopics(removedTopics)
-                .setSettings(settings.proto())
-                .build();
-        creatingTopics(
-                List.of(settings.proto().getDeadTopic()),
-                () -> calls.call(QueueServiceGrpc.getAlterQueueMethod(), request, timeout));
+        alter(queue, topics, removedTopics, settings, LOG::info);
     }
 
-    /// Creates a topic only if the broker reports it missing, so that users of existing topics need no right to create
-    /// one.
-    private void creatingTopics(List<String> topics, Runnable call) {
-        var creatable = new HashSet<>(topics);
-        while (true) {
-            try {
-                call.run();
-                return;
-            } catch (WeirlogException e) {
-                var topic = e.metadata().get("topic");
-                if (e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TOPIC || topic == null || !creatable.remove(topic)) {
-                    throw e;
-                }
-                createTopic(topic);
-            }
-        }
-    }
-
-    private void createTopic(String topic) {
-        try {
-            admin.createTopic(NewTopic.named(topic));
-        } catch (WeirlogException e) {
-            if (e.reason() != ErrorReason.ERROR_REASON_TOPIC_EXISTS) {
-                throw e;
-            }
-        }
+    /// @param warnings gets a sentence about each setting that can lose jobs
+    public void alter(
+            String queue,
+            Map<String, Integer> topics,
+            Set<String> removedTopics,
+            QueueSettings settings,
+            Consumer<String> warnings) {
+        admin.alter(queue, topics, removedTopics, settings).forEach(warnings);
     }
 
     /// Lists all queues whose coordinators are reachable.
     public QueueList list() {
         var queues = new ArrayList<QueueListing>();
-        var missing = new LinkedHashMap<String, WeirlogException>();
-        var pageToken = "";
-        do {
-            var request = ListQueuesRequest.newBuilder().setPageToken(pageToken).build();
-            var page = calls.call(QueueServiceGrpc.getListQueuesMethod(), request, timeout);
-            page.getQueuesList().forEach(queue -> queues.add(QueueProtos.listing(queue)));
-            page.getProblemsList()
-                    .forEach(problem -> missing.putIfAbsent(problem.getMessage(), WeirlogException.of(problem)));
-            pageToken = page.getNextPageToken();
-        } while (!pageToken.isEmpty());
-        return new QueueList(queues, List.copyOf(missing.values()));
+        var missing = admin.list(queue -> queues.add(QueueProtos.listing(queue)));
+        return new QueueList(queues, missing);
+    }
+
+    /// Returns the names of the paused queues whose coordinators are reachable.
+    public Set<String> listPaused() {
+        var names = new TreeSet<String>();
+        admin.list(queue -> {
+            if (queue.getPaused()) {
+                names.add(queue.getQueue());
+            }
+        });
+        return names;
     }
 
     /// @throws WeirlogException `UNKNOWN_QUEUE`
     public QueueDescription describe(String queue) {
+        return status(queue).description();
+    }
+
+    /// Like [#describe], but also says whether the queue is paused, and accounts for all its jobs.
+    public QueueStatus status(String queue) {
         var request = DescribeQueueRequest.newBuilder().setQueue(queue).build();
-        return QueueProtos.description(calls.call(QueueServiceGrpc.getDescribeQueueMethod(), request, timeout));
+        return new QueueStatus(calls.call(QueueServiceGrpc.getDescribeQueueMethod(), request, timeout));
     }
 
     /// Looks up a position in the queue's partitions, for [#seek]. Changes nothing.
@@ -147,30 +121,19 @@ public final class Queues {
     /// @param topic empty: all topics of the queue
     /// @param partition empty: all partitions
     public Map<PartitionRef, Long> planSeek(String queue, Optional<String> topic, OptionalInt partition, StartAt to) {
-        var seek = QueueSeek.newBuilder().setTopic(topic.orElse("")).setPosition(ToProto.start(to));
-        partition.ifPresent(seek::setPartition);
-        var request = SeekQueueRequest.newBuilder()
-                .setQueue(queue)
-                .addSeeks(seek)
-                .setValidateOnly(true)
-                .build();
-        var offsets = new TreeMap<PartitionRef, Long>();
-        for (var position : calls.call(QueueServiceGrpc.getSeekQueueMethod(), request, timeout)
-                .getPositionsList()) {
-            offsets.put(new PartitionRef(position.getTopic(), position.getPartition()), position.getOffset());
-        }
-        return offsets;
+        return admin.planSeek(queue, topic, partition, to);
+    }
+
+    /// Returns how many unfinished jobs [#seek] would drop at most, or empty if the broker does not know.
+    public OptionalLong droppedBySeek(String queue, Map<PartitionRef, Long> offsets) {
+        var answer = admin.seek(queue, offsets, true);
+        return answer.hasDroppedJobs() ? OptionalLong.of(answer.getDroppedJobs()) : OptionalLong.empty();
     }
 
     /// Makes all records from these offsets on ready, and drops the jobs before them. Workers can no longer settle the
     /// jobs that they hold in these partitions.
     public void seek(String queue, Map<PartitionRef, Long> offsets) {
-        var request = SeekQueueRequest.newBuilder().setQueue(queue);
-        offsets.forEach((partition, offset) -> request.addSeeks(QueueSeek.newBuilder()
-                .setTopic(partition.topic())
-                .setPartition(partition.partition())
-                .setPosition(ToProto.start(StartAt.offset(offset)))));
-        calls.call(QueueServiceGrpc.getSeekQueueMethod(), request.build(), timeout);
+        admin.seek(queue, offsets, false);
     }
 
     /// Hands out up to `maxJobs` dead jobs again, the oldest first, and returns their number.
@@ -182,6 +145,36 @@ public final class Queues {
                 .build();
         return calls.call(QueueServiceGrpc.getKickQueueMethod(), request, timeout)
                 .getKicked();
+    }
+
+    /// Like [#kick], but appends the jobs to their original topics, where all readers get them. Needs feature level 4.
+    public long redrive(String queue, long maxJobs) {
+        return admin.control(
+                queue, request -> request.getRedriveBuilder().setMaxJobs(Checks.atLeast("maxJobs", maxJobs, 1)));
+    }
+
+    /// Stops handing out jobs until [#resume]. Puts and settlements go on. Needs feature level 4.
+    public void pause(String queue) {
+        admin.control(queue, request -> request.setPause(ControlQueueRequest.Pause.getDefaultInstance()));
+    }
+
+    public void resume(String queue) {
+        admin.control(queue, request -> request.setResume(ControlQueueRequest.Resume.getDefaultInstance()));
+    }
+
+    /// Removes a job, which then counts as gone. Returns false if it was finished. Needs feature level 4.
+    public boolean drop(String queue, PartitionRef partition, long offset) {
+        return admin.control(queue, request -> request.setDropJob(QueueAdmin.position(partition, offset))) > 0;
+    }
+
+    /// Ends a job's wait for its retry. Returns false if it was not waiting for one. Needs feature level 4.
+    public boolean retry(String queue, PartitionRef partition, long offset) {
+        return admin.control(queue, request -> request.setRetryJob(QueueAdmin.position(partition, offset))) > 0;
+    }
+
+    /// Ends the waits of all jobs for their retries, and returns their number. Needs feature level 4.
+    public long retryAll(String queue) {
+        return admin.control(queue, request -> request.setRetryAll(ControlQueueRequest.RetryAll.getDefaultInstance()));
     }
 
     /// Deletes a queue. Its topics stay.

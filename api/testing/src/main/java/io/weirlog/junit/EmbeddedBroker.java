@@ -108,14 +108,17 @@ public final class EmbeddedBroker implements AutoCloseable {
     }
 
     /// Creates a queue with a unique name, and returns the name. Its topic has the same name, and its dead topic that
-    /// name with `.dead`. Failed jobs are retried without a wait.
+    /// name with `.dead`. A job has five attempts, without a wait between them.
     public String createQueue() {
         var name = "queue-" + topicsCreated.incrementAndGet();
         client.queues()
                 .create(
                         name,
                         Map.of(),
-                        QueueSettings.builder().backoff(Duration.ZERO).build());
+                        QueueSettings.builder()
+                                .maxAttempts(5)
+                                .backoff(Duration.ZERO)
+                                .build());
         return name;
     }
 

@@ -91,7 +91,7 @@ public final class JavaDriver {
         switch (command.get("do").getAsString()) {
             case "reset" -> {
                 reset();
-                answer.add("features", Json.strings(List.of("queues")));
+                answer.add("features", Json.strings(List.of("queues", "queue-controls")));
             }
             case "connect" -> connect(command.getAsJsonArray("addresses"));
             case "create_topic" -> {
@@ -116,6 +116,9 @@ public final class JavaDriver {
                 consumers.remove(name(command));
             }
             case "create_queue" -> queues.create(client().queues(), command);
+            case "pause_queue" -> client().queues().pause(command.get("queue").getAsString());
+            case "resume_queue" -> client().queues().resume(command.get("queue").getAsString());
+            case "drop_job" -> answer.addProperty("dropped", queues.drop(client().queues(), command));
             case "put" -> queues.put(client().queues(), command);
             case "take" -> answer.add("jobs", queues.take(client().queues(), command));
             case "settle" -> queues.settle(client().queues(), command);

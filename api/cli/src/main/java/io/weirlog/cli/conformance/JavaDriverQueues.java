@@ -54,11 +54,21 @@ final class JavaDriverQueues {
             case "release" -> JobResult.release();
             default -> throw new UnsupportedByDriver("there is no such outcome");
         };
+        queues.settle(taken(command), result);
+    }
+
+    boolean drop(Queues queues, JsonObject command) {
+        var job = taken(command).getFirst();
+        return queues.drop(
+                job.queue(), job.record().partitionRef(), job.record().offset());
+    }
+
+    private List<Job> taken(JsonObject command) {
         var jobs = taken.get(text(command, "name"));
         if (jobs == null) {
             throw new IllegalArgumentException("there was no take named " + text(command, "name"));
         }
-        queues.settle(jobs, result);
+        return jobs;
     }
 
     private static String text(JsonObject command, String field) {

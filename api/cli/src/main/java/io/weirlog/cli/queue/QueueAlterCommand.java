@@ -26,9 +26,9 @@ final class QueueAlterCommand extends NamedQueueCommand {
                     "nothing to change: give a setting such as --max-attempts, --topic or --remove-topic");
         }
         try (var client = bootstrap.client()) {
-            client.queues().alter(name, flags.topics(), removed, flags.settings());
-            var queue = client.queues().describe(name);
-            print(() -> "altered " + QueueOutput.title(queue), () -> QueueOutput.json(queue));
+            client.queues().alter(name, flags.topics(), removed, flags.settings(), this::warn);
+            var queue = client.queues().status(name);
+            print(() -> "altered " + QueueOutput.title(queue.description()), () -> QueueOutput.json(queue));
         }
         return ExitCode.OK;
     }

@@ -16,6 +16,10 @@ import picocli.CommandLine.Command;
             QueueListCommand.class,
             QueueDescribeCommand.class,
             QueueAlterCommand.class,
+            QueuePauseCommand.class,
+            QueueResumeCommand.class,
+            QueueRetryCommand.class,
+            QueueDropCommand.class,
             QueueSeekCommand.class,
             QueueKickCommand.class,
             QueueDeleteCommand.class

@@ -23,12 +23,13 @@ final class QueueCreateCommand extends NamedQueueCommand {
     public Integer call() {
         try (var client = bootstrap.client()) {
             var created = ifNotExists.create(ErrorReason.ERROR_REASON_QUEUE_EXISTS, () -> {
-                client.queues().create(name, flags.topics(), flags.settings());
-                return client.queues().describe(name);
+                client.queues().create(name, flags.topics(), flags.settings(), this::warn);
+                return client.queues().status(name);
             });
-            var queue = created.orElseGet(() -> client.queues().describe(name));
+            var queue = created.orElseGet(() -> client.queues().status(name));
             print(
-                    () -> (created.isPresent() ? "created " : "kept the existing ") + QueueOutput.title(queue),
+                    () -> (created.isPresent() ? "created " : "kept the existing ")
+                            + QueueOutput.title(queue.description()),
                     () -> QueueOutput.json(queue));
         }
         return ExitCode.OK;

@@ -8,9 +8,10 @@ final class QueueDescribeCommand extends NamedQueueCommand {
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
-            var queue = client.queues().describe(name);
+            var queue = client.queues().status(name);
             print(() -> QueueOutput.text(queue), () -> QueueOutput.json(queue));
-            for (var one : queue.partitions()) {
+            queue.obstacles().forEach(this::warn);
+            for (var one : queue.description().partitions()) {
                 one.problem()
                         .ifPresent(
                                 why -> streams().report(one.partition() + " may have more jobs: " + why.getMessage()));

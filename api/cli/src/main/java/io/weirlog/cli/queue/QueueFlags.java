@@ -33,8 +33,15 @@ final class QueueFlags {
     @Option(
             names = "--max-attempts",
             paramLabel = "N",
-            description = "A job is dead after so many failures; default 5.")
+            description = "A job is dead after so many failures; default 300, and 5 with a backoff option.")
     private Optional<Integer> maxAttempts = Optional.empty();
+
+    @Option(
+            names = "--max-crashes",
+            paramLabel = "N",
+            description =
+                    "A job is dead after so many expired leases in a row; at least 2, or 0 for no limit; default 5 without --max-attempts.")
+    private Optional<Integer> maxCrashes = Optional.empty();
 
     @Option(
             names = "--backoff",
@@ -45,7 +52,7 @@ final class QueueFlags {
     @Option(
             names = "--max-backoff",
             paramLabel = "DURATION",
-            description = "The longest wait between attempts; default 5m.")
+            description = "The longest wait between attempts; default 1m, and 5m with --max-attempts or --backoff.")
     private Optional<Duration> maxBackoff = Optional.empty();
 
     @Option(
@@ -76,6 +83,7 @@ final class QueueFlags {
         start.ifPresent(settings::start);
         lease.ifPresent(settings::lease);
         maxAttempts.ifPresent(settings::maxAttempts);
+        maxCrashes.ifPresent(settings::maxCrashes);
         backoff.ifPresent(settings::backoff);
         maxBackoff.ifPresent(settings::maxBackoff);
         maxOpenJobs.ifPresent(settings::maxOpenJobs);

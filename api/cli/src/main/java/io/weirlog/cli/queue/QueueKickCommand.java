@@ -15,11 +15,19 @@ final class QueueKickCommand extends NamedQueueCommand {
             description = "At most so many jobs; default: all.")
     private long maxJobs = Long.MAX_VALUE;
 
+    @Option(
+            names = "--redrive",
+            description =
+                    "Append the jobs to their original topics, so that Kafka's share consumers get them. All other readers get them too.")
+    private boolean redrive;
+
     @Override
     public Integer call() {
         requirePositive("--max-jobs", maxJobs);
         try (var client = bootstrap.client()) {
-            var kicked = client.queues().kick(name, maxJobs);
+            var kicked = redrive
+                    ? client.queues().redrive(name, maxJobs)
+                    : client.queues().kick(name, maxJobs);
             print(
                     () -> "kicked " + Quantities.count(kicked, "job"),
                     () -> Json.object("kicked", new JsonPrimitive(kicked)));

@@ -16,7 +16,10 @@ final class QueueListCommand extends ClientCommand {
     public Integer call() {
         try (var client = bootstrap.client()) {
             var list = client.queues().list();
-            print(() -> QueueOutput.table(list.queues()), () -> Json.array(list.queues(), QueueOutput::json));
+            var paused = client.queues().listPaused();
+            print(
+                    () -> QueueOutput.table(list.queues(), paused),
+                    () -> Json.array(list.queues(), queue -> QueueOutput.json(queue, paused.contains(queue.queue()))));
             list.missing().forEach(why -> streams().report("queues may be missing: " + why.getMessage()));
             return list.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }

@@ -58,6 +58,10 @@ final class QueueSeekCommand extends NamedQueueCommand {
             var moves = new ArrayList<Move>();
             plan.forEach(
                     (one, offset) -> moves.add(new Move(one, before.getOrDefault(one, OptionalLong.empty()), offset)));
+            long dropped = plan.isEmpty() ? 0 : queues.droppedBySeek(name, plan).orElse(0);
+            if (dropped > 0) {
+                warn("this seek drops up to " + Quantities.count(dropped, "unfinished job"));
+            }
             if (!dryRun) {
                 confirmation.require(streams(), table(moves) + "\nSet them?", "set");
                 queues.seek(name, plan);

@@ -117,6 +117,7 @@ final class QueueCalls {
             one.addProperty("topic", job.getTopic());
             one.addProperty("partition", job.getPartition());
             one.addProperty("attempt", job.getAttempt());
+            one.addProperty("suspect", job.getSuspect());
             one.addProperty("receipt", text(job.getReceipt()));
             jobs.add(one);
         }

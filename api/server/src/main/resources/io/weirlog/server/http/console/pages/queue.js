@@ -1,52 +1,24 @@
 // One queue: its jobs by state, its workers and its partitions.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span} from '../js/dom.js';
-import {rpc, serves} from '../js/api.js';
-import {act, field} from '../js/action.js';
+import {serves} from '../js/api.js';
 import {count, duration, number, plural, seconds} from '../js/format.js';
 import {Live} from '../js/live.js';
 import {page, pager, table} from '../js/table.js';
 import {COUNT, SECONDS, charts} from '../js/chart.js';
 import {why} from '../js/findings.js';
 import {figure} from './cluster.js';
+import {deleteQueue, describe, drop, kick, pause, resume, retry} from './queue-actions.js';
 import {jobs, oldest} from './queues.js';
 
 const PAGE = 100;
 
-const describe = name => rpc('QueueService/DescribeQueue', {queue: name});
-
 const time = given => duration(seconds(given) ?? 0);
-
-const kick = (name, after) => act({
-  title: `Kick dead jobs of ${name}`,
-  verb: 'Kick them',
-  initial: {most: ''},
-  fields: (values, set) => field('Jobs', values.most, most => set({most}),
-    {autofocus: true, inputMode: 'numeric', pattern: '[1-9][0-9]*', hint: 'The oldest first. Empty: all.'}),
-  plan: async ({most}) => {
-    const kicked = Math.min(number((await describe(name)).summary.figures?.dead_letters), Number(most || Infinity));
-    return kicked === 0 ? 'The queue has no dead letters.' : p(`Workers get ${plural(kicked, 'dead job')} again, with new attempts.`);
-  },
-  apply: async ({most}) =>
-    `${plural((await rpc('QueueService/KickQueue', {queue: name, max_jobs: most || '0'})).kicked, 'job')} kicked.`,
-  after,
-});
-
-const deleteQueue = name => act({
-  title: `Delete ${name}`,
-  verb: 'Delete it',
-  danger: true,
-  plan: async () => p({class: 'notice bad'}, 'The queue forgets which jobs are done, and its workers stop. Its topics stay.'),
-  apply: async () => {
-    await rpc('QueueService/DeleteQueue', {queue: name});
-    location.hash = '#/queues';
-    return `${name} is deleted.`;
-  },
-});
 
 const settingsLine = settings => div({class: 'summary'},
   span(`Lease ${time(settings.lease)}`),
   span(plural(settings.max_attempts, 'attempt')),
+  settings.max_crashes > 0 && span(`Crash limit ${count(settings.max_crashes)}`),
   span(`Backoff ${time(settings.backoff)} to ${time(settings.max_backoff)}`),
   settings.order_by_key && span('Ordered by key'));
 
@@ -59,6 +31,15 @@ const figures = ({figures: all = {}, idle_workers: idle}, settings) => div({clas
   settings.dead_topic
     ? figure('Dead letters', count(all.dead_letters), a({href: link('topics', settings.dead_topic)}, 'Read them'))
     : figure('Dead', count(all.dead), 'not kept'));
+
+const totalsLine = (all = {}) => {
+  const reasons = Object.entries(all.gone_by ?? {}).filter(([, gone]) => number(gone) > 0)
+    .map(([reason, gone]) => `${reason} ${count(gone)}`).join(', ');
+  return all.put !== undefined && div({class: 'summary'},
+    ...['put', 'repeated', 'kicked', 'dying', 'dead'].map(name => span(`${count(all[name])} ${name}`)),
+    span(`${count(all.gone)} gone`, reasons && ` (${reasons})`),
+    number(all.delayed_gone) > 0 && span(`${plural(all.delayed_gone, 'delayed job')} of deleted topics`));
+};
 
 const workerColumns = [
   {title: 'Client', cell: one => one.name || span({class: 'faint'}, 'unnamed')},
@@ -77,21 +58,31 @@ const partitionColumns = (topics = []) => [
 ];
 
 class Queue extends Component {
-  state = {skip: 0, kicks: 0};
+  state = {skip: 0, changes: 0};
 
   /** The findings are loaded again too, or they would still name the dead jobs. */
-  kicked = () => {
+  changed = () => {
     this.reload?.();
-    this.setState({kicks: this.state.kicks + 1});
+    this.setState({changes: this.state.changes + 1});
   };
+
+  action = (method, title, open) => serves(`QueueService/${method}`)
+    && button({type: 'button', onClick: () => open(this.props.name, this.changed)}, title);
 
   show = ({summary, settings, partitions = [], workers = []}, reload) => {
     this.reload = reload;
     const {ready, leased, oldest_age: age} = summary.figures ?? {};
     const read = partitions.filter(one => !one.of_dead_topic || number(one.figures?.ready) + number(one.open_jobs) > 0);
     return div(
+      summary.paused && p({class: 'notice warn'}, 'Paused: workers get no jobs.'),
+      div({class: 'actions'},
+        summary.paused ? this.action('ControlQueue', 'Resume', resume) : this.action('ControlQueue', 'Pause', pause),
+        this.action('ControlQueue', 'Retry now', retry),
+        this.action('KickQueue', 'Kick dead jobs', kick),
+        this.action('ControlQueue', 'Drop a job', drop)),
       settingsLine(settings),
       figures(summary, settings),
+      totalsLine(summary.figures),
       charts({queue: this.props.name},
         {title: 'Jobs', unit: COUNT,
           lines: [{name: 'ready', column: 'ready', now: number(ready)}, {name: 'leased', column: 'leased', now: number(leased)}]},
@@ -107,9 +98,8 @@ class Queue extends Component {
   render({name}) {
     return h(Live, {load: () => describe(name), show: this.show, frame: (content, found) => div(
       header({class: 'title'}, h1(a({href: '#/queues'}, 'Queues'), ' / ', name),
-        found && serves('QueueService/KickQueue') && button({type: 'button', onClick: () => kick(name, this.kicked)}, 'Kick dead jobs'),
-        found && serves('QueueService/DeleteQueue') && button({type: 'button', onClick: () => deleteQueue(name)}, 'Delete the queue')),
-      div({key: this.state.kicks}, why('', 'queue', name)),
+        found && this.action('DeleteQueue', 'Delete the queue', deleteQueue)),
+      div({key: this.state.changes}, why('', 'queue', name)),
       content)});
   }
 }

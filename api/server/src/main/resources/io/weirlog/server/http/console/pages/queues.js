@@ -16,7 +16,7 @@ export const jobs = (title, name, wide) => ({title, cell: one => count(one.figur
 const dead = letters => span({class: number(letters) > 0 ? 'tag bad' : ''}, count(letters));
 
 const columns = [
-  {title: 'Queue', cell: one => a({href: link('queues', one.queue)}, one.queue)},
+  {title: 'Queue', cell: one => span(a({href: link('queues', one.queue)}, one.queue), ' ', one.paused && span({class: 'tag warn'}, 'paused'))},
   jobs('Ready', 'ready'),
   jobs('Leased', 'leased', true),
   jobs('Waiting', 'waiting', true),

@@ -1,0 +1,37 @@
+package io.weirlog.cli.queue;
+
+import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Json;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "drop", description = "Remove one unfinished job, which then counts as gone. Asks first.")
+final class QueueDropCommand extends NamedQueueCommand {
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Option(
+            names = "--job",
+            required = true,
+            paramLabel = JobName.LABEL,
+            converter = JobName.Converter.class,
+            description = "The job, such as mail-0@17.")
+    private Optional<JobName> named = Optional.empty();
+
+    @Override
+    public Integer call() throws CommandFailed {
+        var job = named.orElseThrow();
+        try (var client = bootstrap.client()) {
+            confirmation.require(streams(), "Drop job " + job + " without a dead letter?", "dropped");
+            if (!client.queues().drop(name, job.partition(), job.offset())) {
+                throw new CommandFailed("queue " + name + " has no unfinished job " + job);
+            }
+            print(() -> "dropped job " + job, () -> Json.object("dropped", job.toString()));
+        }
+        return ExitCode.OK;
+    }
+}

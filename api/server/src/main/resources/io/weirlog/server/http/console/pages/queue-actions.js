@@ -1,0 +1,100 @@
+// The actions on the page of a queue.
+import {p} from '../js/dom.js';
+import {rpc} from '../js/api.js';
+import {act, choice, field} from '../js/action.js';
+import {number, plural} from '../js/format.js';
+
+/** @typedef {(name: string, after: () => void) => void} QueueAction */
+
+/** @param {string} queue */
+export const describe = queue => rpc('QueueService/DescribeQueue', {queue});
+
+/** @type {(queue: string, action: object) => Promise<number>} */
+const control = async (queue, action) => number((await rpc('QueueService/ControlQueue', {queue, ...action})).jobs);
+
+const JOB = '(.+)-([0-9]+)@([0-9]+)';
+const JOB_HINT = 'Topic, partition and offset, such as mail-0@17.';
+
+/** @param {string} job matches JOB, which its field has checked */
+function position(job) {
+  const [, topic, partition, offset] = job.match(JOB) ?? [];
+  return {topic, partition, offset};
+}
+
+/** @type {QueueAction} */
+export const pause = (name, after) => act({
+  title: `Pause ${name}`,
+  verb: 'Pause it',
+  plan: async () => p('Workers finish their jobs and get no more. New jobs can still be put.'),
+  apply: () => control(name, {pause: {}}).then(() => `${name} is paused.`),
+  after,
+});
+
+/** @type {QueueAction} */
+export const resume = (name, after) => act({
+  title: `Resume ${name}`,
+  verb: 'Resume it',
+  plan: async () => p('Workers get jobs again.'),
+  apply: () => control(name, {resume: {}}).then(() => `${name} is resumed.`),
+  after,
+});
+
+/** @type {QueueAction} */
+export const retry = (name, after) => act({
+  title: `Retry jobs of ${name} now`,
+  verb: 'Retry',
+  initial: {job: ''},
+  fields: (values, set) => field('Job', values.job, job => set({job}), {autofocus: true, pattern: JOB, hint: `${JOB_HINT} Empty: all.`}),
+  plan: async ({job}) => p(job ? `${job} becomes ready if it waits for a retry.` : 'All jobs that wait for a retry become ready.'),
+  apply: async ({job}) => `${plural(await control(name, job ? {retry_job: position(job)} : {retry_all: {}}), 'job')} made ready.`,
+  after,
+});
+
+/** @type {QueueAction} */
+export const drop = (name, after) => act({
+  title: `Drop a job of ${name}`,
+  verb: 'Drop it',
+  danger: true,
+  initial: {job: ''},
+  fields: (values, set) => field('Job', values.job, job => set({job}), {autofocus: true, required: true, pattern: JOB, hint: JOB_HINT}),
+  plan: async ({job}) => p({class: 'notice bad'}, `${job} counts as gone, and gets no dead letter.`),
+  apply: async ({job}) => await control(name, {drop_job: position(job)}) > 0 ? `${job} is dropped.` : `There is no unfinished job ${job}.`,
+  after,
+});
+
+/** @type {QueueAction} */
+export const kick = (name, after) => act({
+  title: `Kick dead jobs of ${name}`,
+  verb: 'Kick them',
+  initial: {most: '', way: 'kick'},
+  fields: (values, set) => [
+    field('Jobs', values.most, most => set({most}),
+      {autofocus: true, inputMode: 'numeric', pattern: '[1-9][0-9]*', hint: 'The oldest first. Empty: all.'}),
+    choice('Delivery', values.way, way => set({way}),
+      [['kick', 'From the dead topic'], ['redrive', 'Through the original topic, also for Kafka’s clients']])],
+  plan: async ({most, way}) => {
+    const kicked = Math.min(number((await describe(name)).summary.figures?.dead_letters), Number(most || Infinity));
+    const readers = way === 'redrive' ? 'All readers of the original topics' : 'Workers';
+    return kicked === 0 ? 'The queue has no dead letters.' : p(`${readers} get ${plural(kicked, 'dead job')} again, with new attempts.`);
+  },
+  apply: async ({most, way}) => {
+    const limit = {max_jobs: most || '0'};
+    const kicked = way === 'redrive' ? await control(name, {redrive: limit})
+      : (await rpc('QueueService/KickQueue', {queue: name, ...limit})).kicked;
+    return `${plural(kicked, 'job')} kicked.`;
+  },
+  after,
+});
+
+/** @type {QueueAction} */
+export const deleteQueue = name => act({
+  title: `Delete ${name}`,
+  verb: 'Delete it',
+  danger: true,
+  plan: async () => p({class: 'notice bad'}, 'The queue forgets which jobs are done, and its workers stop. Its topics stay.'),
+  apply: async () => {
+    await rpc('QueueService/DeleteQueue', {queue: name});
+    location.hash = '#/queues';
+    return `${name} is deleted.`;
+  },
+});

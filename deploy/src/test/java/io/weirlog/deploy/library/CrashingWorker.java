@@ -1,0 +1,27 @@
+package io.weirlog.deploy.library;
+
+import io.weirlog.client.JobResult;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WorkerOptions;
+
+/// `CrashingWorker ADDRESS QUEUE` prints each job of a queue. The job "poison" ends the process at once.
+final class CrashingWorker {
+    /// The exit code after SIGKILL.
+    static final int KILLED = 137;
+
+    private CrashingWorker() {}
+
+    public static void main(String[] arguments) {
+        try (var client = WeirlogClient.connect(arguments[0])) {
+            var worker = client.worker(
+                    WorkerOptions.builder(arguments[1]).prefetch(16).build(), job -> {
+                        if (job.text().equals("poison")) {
+                            Runtime.getRuntime().halt(KILLED);
+                        }
+                        System.out.println("finished " + job.text());
+                        return JobResult.done();
+                    });
+            worker.ended().join();
+        }
+    }
+}
