@@ -194,7 +194,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                 retry(host, reason, e, OPEN_AGAIN_MILLIS, () -> openNow(directory, host));
             } else if (DamagedLogException.isCauseOf(e)) {
                 LOG.error("{} is offline until it is repaired (L3)", host.name(), e);
-                repair(directory, host, DamagedLogException.suspectOf(e), Offset.ZERO, 0);
+                repair(directory, host, DamagedLogException.suspectOf(e), Optional.empty(), 0);
             } else {
                 failures.cannotOpen(directory, e);
                 retryAfterError(host, e, retries, () -> openNow(directory, host, retries + 1));
@@ -296,7 +296,7 @@ final class PartitionLogs implements PartitionHost.Disk {
                         directory,
                         host,
                         OffsetRange.of(Math.max(0, validEnd - 1), validEnd + 1),
-                        corrupt.syncedEnd(),
+                        Optional.of(corrupt.syncedEnd()),
                         0);
             }
             case LogOpenFailure.DamagedEnd end -> {
@@ -318,11 +318,14 @@ final class PartitionLogs implements PartitionHost.Disk {
         recovering.execute(() -> {
             cleaner.remove(log);
             disposal.close(log);
-            repair(log.directory(), host, suspect, Offset.ZERO, 0);
+            repair(log.directory(), host, suspect, Optional.empty(), 0);
         });
     }
 
-    private void repair(Path directory, PartitionHost host, OffsetRange suspect, Offset writtenEnd, int retries) {
+    /// @param writtenEnd present if a recovery has proved the damage
+    private void repair(
+            Path directory, PartitionHost host, OffsetRange suspect, Optional<Offset> writtenEnd, int retries) {
+        Runnable reopen = () -> openLater(directory, host);
         Runnable replace = () -> {
             if (!closing) {
                 turns.hold(host);
@@ -333,8 +336,9 @@ final class PartitionLogs implements PartitionHost.Disk {
         var identity = new PartitionIdentity(assignment.topic(), assignment.id());
         Optional<RepairManager.Closed> damaged;
         try {
-            damaged = DamagedLog.open(storage, directory, identity, assignment.logConfig(), writtenEnd)
-                    .map(log -> new RepairManager.Closed(log, () -> openLater(directory, host), replace));
+            damaged = DamagedLog.open(
+                            storage, directory, identity, assignment.logConfig(), writtenEnd.orElse(Offset.ZERO))
+                    .map(log -> new RepairManager.Closed(log, reopen, replace));
         } catch (IOException e) {
             retryAfterError(host, e, retries, () -> repair(directory, host, suspect, writtenEnd, retries + 1));
             return;
@@ -343,7 +347,8 @@ final class PartitionLogs implements PartitionHost.Disk {
                 host,
                 () -> damaged.ifPresentOrElse(
                         closed -> host.repairs().repair(closed, suspect),
-                        () -> host.diskFailures().stopUntilReplaced(replace)));
+                        () -> host.diskFailures()
+                                .stopUntilReplaced(replace, Optional.of(reopen).filter(_ -> writtenEnd.isEmpty()))));
         turns.leave(host);
     }
 

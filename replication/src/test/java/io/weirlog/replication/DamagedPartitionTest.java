@@ -5,6 +5,7 @@ import static io.weirlog.replication.LonePartition.SELF;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.TopicPartition;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Damage concerns one partition, never its data directory.
 class DamagedPartitionTest {
@@ -76,6 +79,32 @@ class DamagedPartitionTest {
     void aSecondReadErrorDoesNotCostTheLongestPause() throws Exception {
         var outage = outageAfter(2);
         assertTrue(outage.toSeconds() < 9, outage.toString());
+    }
+
+    /// Another replica would be replaced by an empty log in both cases.
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    @Tag("long")
+    void theLastReplicaIsOpenedAgainIfNoRepairExplainsItsReadErrors(int errors, boolean hasEpochs) throws Exception {
+        var disk = new FailingStorage();
+        var folder = segment.resolveSibling("other");
+        try (var other = new LonePartition(folder, disk.storage())) {
+            other.host(CONFIG);
+            other.append();
+            other.restart();
+            Files.delete(folder.resolve("orders-0/clean-shutdown"));
+            if (!hasEpochs) {
+                Files.delete(folder.resolve("orders-0/leader-epoch-checkpoint"));
+            }
+            disk.failScans(errors);
+
+            other.host(CONFIG);
+
+            assertTimeoutPreemptively(
+                    Duration.ofSeconds(20),
+                    () -> await(() -> other.partitions().view(ID).orElseThrow() instanceof PartitionView.Leading));
+            assertEquals(2, other.leading().log().logEndOffset().value());
+        }
     }
 
     /// Returns the time from the last failed opening until the replica leads.

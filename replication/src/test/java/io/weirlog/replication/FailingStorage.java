@@ -44,6 +44,7 @@ public final class FailingStorage {
     private volatile Optional<String> threadsWithoutFiles = Optional.empty();
     private final AtomicInteger refused = new AtomicInteger();
     private final AtomicInteger reads = new AtomicInteger();
+    private final AtomicInteger failingMaps = new AtomicInteger();
 
     public Storage storage() {
         return (Storage) Proxy.newProxyInstance(
@@ -80,8 +81,16 @@ public final class FailingStorage {
                     if (method.getName().equals("read")) {
                         reads.incrementAndGet();
                     }
+                    if (method.getName().equals("map") && failingMaps.getAndDecrement() > 0) {
+                        throw new InternalError("a mapped page cannot be read");
+                    }
                     return invoke(method, file, arguments);
                 });
+    }
+
+    /// Makes the next scans of segments meet a read error.
+    void failScans(int count) {
+        failingMaps.set(count);
     }
 
     /// Returns the number of reads from segments.

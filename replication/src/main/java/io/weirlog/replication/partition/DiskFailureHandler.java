@@ -41,6 +41,9 @@ public final class DiskFailureHandler {
     /// How long a log whose write found no room waits before it is reopened without room. Recovery reads its end.
     private static final long REOPEN_MILLIS = 30_000;
 
+    /// How long the last complete replica waits before it opens a log again that no repair can help.
+    static final long LAST_REPLICA_RETRY_MILLIS = 5_000;
+
     private final PartitionContext host;
     private final HostServices services;
     private final ReplicaLog log;
@@ -77,8 +80,17 @@ public final class DiskFailureHandler {
 
     /// Stops a replica with a damaged log. `replaced` runs once the replica is neither in sync nor eligible, and must
     /// lead to [PartitionHost#open] or to another call of this method (L3).
-    public void stopUntilReplaced(Runnable replaced) {
-        repair = new Repair(selfRemoval::isThrough, replaced, services.nowMillis());
+    ///
+    /// @param reopen present if the failure may pass. The last complete replica cannot leave, and runs this instead
+    public void stopUntilReplaced(Runnable replaced, Optional<Runnable> reopen) {
+        var sinceMillis = services.nowMillis();
+        Predicate<PartitionAssignment> retries = assignment -> reopen.isPresent()
+                && !assignment.hasCompleteBesides(services.self())
+                && services.nowMillis() - sinceMillis >= LAST_REPLICA_RETRY_MILLIS;
+        repair = new Repair(
+                retries.or(selfRemoval::isThrough),
+                () -> (hasLeft() ? replaced : reopen.orElseThrow()).run(),
+                sinceMillis);
         host.stop("its log is damaged and offline until its records can come from its leader");
     }
 

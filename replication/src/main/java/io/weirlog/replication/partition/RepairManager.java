@@ -329,7 +329,8 @@ public final class RepairManager {
         var isLastComplete = !host.assignment().hasCompleteBesides(services.self());
         var refusal = result.leaderRefusal();
         stalledRounds = hasLeft && result.repaired() == 0 && result.lost().isEmpty() ? stalledRounds + 1 : 0;
-        if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > FRUITLESS_MILLIS)) {
+        var pauseMillis = isLastComplete && !hasLeft ? DiskFailureHandler.LAST_REPLICA_RETRY_MILLIS : FRUITLESS_MILLIS;
+        if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > pauseMillis)) {
             // The opening may cut an unsynced end.
             if (hasLeft || isLastComplete) {
                 fruitlessMillis = closedIsRepaired ? fruitlessMillis : services.nowMillis();
