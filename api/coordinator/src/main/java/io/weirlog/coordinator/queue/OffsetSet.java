@@ -72,7 +72,14 @@ public final class OffsetSet {
             if (runs.endingBy(from) > 0) {
                 runs.skip(runs.endingBy(from));
             } else if (runs.start >= from && runs.endingBy(to) > 0) {
+                int nextStripe = runs.position;
+                boolean keepsGap = set.count > 0;
                 runs.moveTo(set, runs.endingBy(to));
+                if (keepsGap && to >= end) {
+                    // Jobs leave a page from its front, so the unchanged stripes are copied without decoding.
+                    return set.buildBefore(
+                            runs.bits.get(nextStripe, Integer.MAX_VALUE), end, count - slice(0, from).count);
+                }
             } else {
                 set.add(Math.max(from, runs.start), Math.min(to, runs.start + runs.length));
                 runs.skip(1);
@@ -230,6 +237,20 @@ public final class OffsetSet {
             endRun();
             endStripe();
             return new OffsetSet(bits.toByteArray(), first, runEnd, count);
+        }
+
+        private OffsetSet buildBefore(BitSet stripes, long end, long wholeCount) {
+            endRun();
+            endStripe();
+            var tail = stripes.toLongArray();
+            int at = position / Long.SIZE;
+            int shift = position % Long.SIZE;
+            var words = Arrays.copyOf(bits.toLongArray(), at + tail.length + 1);
+            for (int i = 0; i < tail.length; i++) {
+                words[at + i] |= tail[i] << shift;
+                words[at + i + 1] = shift == 0 ? 0 : tail[i] >>> (Long.SIZE - shift);
+            }
+            return new OffsetSet(BitSet.valueOf(words).toByteArray(), first, end, wholeCount);
         }
 
         private boolean runContinuesStripe() {

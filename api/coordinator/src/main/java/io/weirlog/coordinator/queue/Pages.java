@@ -2,7 +2,6 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,8 +19,7 @@ final class Pages {
     private final WorkQueue queue;
     private final KeyLines keys;
     private final BitSet numbers = new BitSet();
-    private final NavigableSet<Parked> timed =
-            new TreeSet<>(Comparator.comparingLong(Parked::dueMillis).thenComparingInt(Parked::number));
+    private final NavigableSet<Parked> timed = new TreeSet<>(Parked.BY_DUE_TIME);
     /// The pages whose jobs go to a mover and not to a worker, by number. They take turns.
     private final SequencedMap<Integer, Parked> doomed = new LinkedHashMap<>();
     /// The page that takes further jobs without a key.
@@ -109,7 +107,7 @@ final class Pages {
 
     /// Ends the wait of a page.
     void wake(Parked parked, Changes changes) {
-        replace(parked, new Parked(parked.page().in(Slot.READY), parked.source(), 0), changes);
+        replace(parked, new Parked(parked.page().in(Slot.READY), parked.source(), changes.nowMillis()), changes);
     }
 
     /// Removes the page's jobs between the offsets, and returns their number.

@@ -4,10 +4,13 @@ import java.util.Comparator;
 
 /// A page with the facts that are kept in memory only.
 ///
-/// @param dueMillis when its wait ends; 0 if it does not wait
+/// @param dueMillis when its wait ends or has ended; 0 for jobs that only wait for their key
 record Parked(Page page, Source source, long dueMillis) {
     static final Comparator<Parked> BY_START =
             Comparator.comparingLong(Parked::start).thenComparingInt(Parked::number);
+
+    static final Comparator<Parked> BY_DUE_TIME =
+            Comparator.comparingLong(Parked::dueMillis).thenComparing(BY_START);
 
     int number() {
         return page.number();

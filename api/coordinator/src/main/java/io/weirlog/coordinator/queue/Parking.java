@@ -4,7 +4,8 @@ import java.util.List;
 
 /// Moves a queue's jobs between slots and pages, from feature level 4 on.
 ///
-/// A few waiting jobs keep their slots and their exact times. More are parked, with their due times rounded up so that
+/// A few waiting jobs keep their slots and their exact times. Once there are more, all are parked, with their due times
+/// rounded up so that
 /// they can share pages. A job for which the pages have no room keeps its slot.
 final class Parking {
     /// A parked job is late by at most this part of its wait.
@@ -34,7 +35,9 @@ final class Parking {
             mayHaveBlockedSlots = false;
         }
         long waiting = queue.slots().waitingRecords();
-        if (waiting > 0 && waiting > Math.min(QueueLimits.waitingSlotsMax(), queue.room() / ROOM_PER_WAITING_JOB)) {
+        if (waiting > 0
+                && (queue.pages().nextDue().isPresent()
+                        || waiting > Math.min(QueueLimits.waitingSlotsMax(), queue.room() / ROOM_PER_WAITING_JOB))) {
             parkWaiting(changes);
         }
         while (nextMillis() <= changes.nowMillis() && !changes.isLarge()) {
@@ -136,7 +139,8 @@ final class Parking {
                     queue.pages().wake(parked, changes);
                 } else {
                     queue.pages().remove(parked, from, to, changes);
-                    queue.pages().add(source, parked.first().in(Slot.READY), woken, 0, true, changes);
+                    // Single jobs share a page, which goes before all other retries.
+                    queue.pages().add(source, parked.first().in(Slot.READY), woken, Long.MIN_VALUE, true, changes);
                 }
                 jobs += woken.count();
             }

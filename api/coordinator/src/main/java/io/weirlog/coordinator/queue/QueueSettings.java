@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /// @param leaseMillis applies to takes that name no time
 /// @param attemptsMax a record dies when this many deliveries have failed
 /// @param backoffMillis the wait after the first retry; it doubles with each attempt, up to `backoffMillisMax`
-/// @param openMax the most records that are leased, waiting or otherwise begun and unfinished
-/// @param ordered whether a record waits for earlier ones with its key and partition; changes only while none is open
+/// @param openMax the most records in slots; parked ones do not count
+/// @param ordered whether a record waits for earlier ones with its key; changes only while none is open
 /// @param committedOnly whether aborted and undecided records are left out
 /// @param deadTopic receives dead records; without it they are only counted
 /// @param labels stored for the protocols, such as the group configs of Kafka; the machine does not read them

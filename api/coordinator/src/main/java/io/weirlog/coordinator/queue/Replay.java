@@ -116,7 +116,7 @@ final class Replay {
     private static boolean restore(WorkQueue queue, Page page, Changes changes) {
         var source = sourceOf(queue, page.first().span());
         if (source.isPresent()) {
-            long dueMillis = page.first().state() instanceof Slot.Waiting
+            long dueMillis = page.first().attempts() > 0 || page.first().death().isPresent()
                     ? changes.nowMillis() + queue.rules().millisAfterLoad(page.first(), changes.wallMillis())
                     : 0;
             var parked = new Parked(page, source.get(), dueMillis);

@@ -1,7 +1,10 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,9 +14,20 @@ import java.util.Set;
 
 /// Chooses and leases the records of one take.
 ///
-/// It visits the sources by priority. In each it takes the ready slots first, then parked jobs whose turn has come,
-/// and then opens offered ones.
+/// It visits the sources by priority. In each it takes retries first, and then new jobs.
 final class Selection {
+    /// When retries have filled this many takes in a row, each supply in turn goes first. Jobs that keep failing would
+    /// otherwise starve all later ones.
+    private static final int CROWDED_TAKES_MAX = 16;
+
+    private static final List<Supply> SUPPLIES = List.of(Supply.values());
+
+    private enum Supply {
+        READY_SLOTS,
+        PARKED_RETRIES,
+        NEW_JOBS
+    }
+
     private final WorkQueue queue;
     private final QueueRequest.Take take;
     private final Slot.Lease lease;
@@ -56,9 +70,7 @@ final class Selection {
             var ahead = source.lookahead();
             if (mayServe(source)) {
                 int before = ranges.size();
-                leaseReady(source);
-                leaseParked(source);
-                openOffered(source);
+                serve(source);
                 if (ranges.size() > before) {
                     served.put(source, queue.serial());
                 }
@@ -68,14 +80,35 @@ final class Selection {
             }
             boolean mayOpen = (ahead.isExpected() || !ahead.isEmpty())
                     && (!source.ofDeadTopic() || queue.letters().room(source) > 0);
-            if (!mayOpen
-                    && source.firstReady().isEmpty()
-                    && source.pages().firstReady().isEmpty()) {
+            if (!mayOpen && source.firstReady().isEmpty() && !source.pages().hasReady()) {
                 candidates.remove(source);
             }
         }
         served.forEach(Source::served);
+        if (queue.hasControls() && ranges.size() > 1) {
+            // Readers expect the ranges of a partition together and ascending.
+            var places = new HashMap<TopicPartition, Integer>();
+            ranges.forEach(range -> places.putIfAbsent(range.partition(), places.size()));
+            ranges.sort(Comparator.comparing((LeasedRange range) -> places.getOrDefault(range.partition(), 0))
+                    .thenComparing(LeasedRange::start));
+        }
         return ranges;
+    }
+
+    private void serve(Source source) {
+        int first =
+                source.crowdedTakes() < CROWDED_TAKES_MAX ? 0 : Math.floorMod(source.crowdedTakes(), SUPPLIES.size());
+        for (int i = 0; i < SUPPLIES.size(); i++) {
+            switch (SUPPLIES.get((first + i) % SUPPLIES.size())) {
+                case READY_SLOTS -> leaseReady(source);
+                case PARKED_RETRIES -> leaseParked(source, true);
+                case NEW_JOBS -> {
+                    source.setCrowded(queue.hasControls() && (first > 0 || jobsLeft == 0));
+                    leaseParked(source, false);
+                    openOffered(source);
+                }
+            }
+        }
     }
 
     private boolean mayServe(Source source) {
@@ -99,10 +132,10 @@ final class Selection {
         }
     }
 
-    private void leaseParked(Source source) {
+    private void leaseParked(Source source, boolean retries) {
         var pages = source.pages();
-        while (jobsLeft > 0 && pages.firstReady().isPresent() && slotRoomIn(source) > 0) {
-            var parked = pages.firstReady().orElseThrow();
+        while (jobsLeft > 0 && pages.firstReady(retries).isPresent() && slotRoomIn(source) > 0) {
+            var parked = pages.firstReady(retries).orElseThrow();
             long count = reserve(parked.first().span(), Math.min(parked.available(), slotRoomIn(source)), false);
             if (count > 0) {
                 room -= count;

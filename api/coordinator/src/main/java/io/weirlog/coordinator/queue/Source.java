@@ -48,6 +48,9 @@ final class Source {
     private String topic = "";
     private int priority;
     private long turn;
+    /// The takes in a row that retries have filled before a new job had its turn.
+    private long crowdedTakes;
+
     private boolean ofDeadTopic;
     private long readyRecords;
     private long readyOrBlockedRecords;
@@ -131,6 +134,14 @@ final class Source {
         candidates.remove(this);
         turn = leaseNumber;
         candidates.add(this);
+    }
+
+    long crowdedTakes() {
+        return crowdedTakes;
+    }
+
+    void setCrowded(boolean crowded) {
+        crowdedTakes = crowded ? crowdedTakes + 1 : 0;
     }
 
     void store(Cursor changed, Changes changes) {

@@ -8,7 +8,8 @@ import java.util.TreeSet;
 /// The pages of one partition, and the figures of their jobs. Only [Pages] changes them.
 final class SourcePages {
     private final NavigableSet<Parked> all = new TreeSet<>(Parked.BY_START);
-    private final NavigableSet<Parked> ready = new TreeSet<>(Parked.BY_START);
+    private final NavigableSet<Parked> unblocked = new TreeSet<>(Parked.BY_START);
+    private final NavigableSet<Parked> due = new TreeSet<>(Parked.BY_DUE_TIME);
     private long jobs;
     private long readyJobs;
     private long waitingJobs;
@@ -27,7 +28,13 @@ final class SourcePages {
         return all.isEmpty() ? Optional.empty() : Optional.of(all.first());
     }
 
-    Optional<Parked> firstReady() {
+    boolean hasReady() {
+        return readyJobs > 0;
+    }
+
+    /// @param retries whether to look among retries or among first attempts
+    Optional<Parked> firstReady(boolean retries) {
+        var ready = retries ? due : unblocked;
         return ready.isEmpty() ? Optional.empty() : Optional.of(ready.first());
     }
 
@@ -73,6 +80,7 @@ final class SourcePages {
     }
 
     void setReady(Parked parked, boolean isReady) {
+        var ready = parked.first().attempts() > 0 ? due : unblocked;
         if (isReady ? ready.add(parked) : ready.remove(parked)) {
             long count = parked.hasKey() ? 1 : parked.offsets().count();
             readyJobs += isReady ? count : -count;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.QueueRequest.Action;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +71,28 @@ class QueueBacklogTest {
         var again = bench.take(500).getFirst();
         assertEquals(List.of(500, 2), List.of(again.count(), again.attempt()));
         assertEquals(99_500, settleAll(Verdict.DONE));
+    }
+
+    @Test
+    void jobsThatKeepFailingStarveNeitherNewJobsNorOtherRetries() {
+        bench.raise();
+        put(bench.mail, 2000);
+        bench.create(settings().attemptsMax(10_000).backoffMillisMax(1000));
+        int attemptsOfLast = 0;
+        for (int takes = 0; takes < 200; takes++) {
+            var ranges = bench.take(100);
+            assertEquals(
+                    ranges.stream()
+                            .sorted(Comparator.comparing(LeasedRange::start))
+                            .toList(),
+                    ranges);
+            for (var range : ranges) {
+                attemptsOfLast = range.end().value() == 2000 ? range.attempt() : attemptsOfLast;
+                bench.settle(range.settle(new Verdict.Retry(OptionalLong.empty(), "")));
+            }
+            bench.pass(200);
+        }
+        assertTrue(attemptsOfLast >= 3, attemptsOfLast + " attempts");
     }
 
     @Test
