@@ -237,6 +237,18 @@ public record StoredLog(FaultyStorage disk, Path directory) {
                 .orElse(bases.isEmpty() ? 0 : bases.getFirst());
     }
 
+    /// Returns the end once `whole` has filled the hole that a replay leaves in a shortened segment.
+    public long endAfterRepairFrom(StoredLog whole) throws IOException {
+        long base = bases(LogFileNames.LOG).stream().max(Long::compare).orElse(0L);
+        var file = file(base, LogFileNames.LOG);
+        if (!disk.exists(file) || !whole.disk.exists(file)) {
+            return end();
+        }
+        var filled = Arrays.copyOf(whole.disk.content(file), Math.toIntExact(disk.sizeBytes(file)));
+        return Math.max(
+                end(), prefix(ByteBuffer.wrap(filled), base, Long.MAX_VALUE).end());
+    }
+
     /// The offset after the whole batches of the last segment.
     public long end() throws IOException {
         long base = bases(LogFileNames.LOG).stream().max(Long::compare).orElse(0L);
@@ -248,7 +260,10 @@ public record StoredLog(FaultyStorage disk, Path directory) {
 
     /// The batches of a segment before an offset, or before a torn end.
     private Prefix prefix(Path file, long baseOffset, long offset) throws IOException {
-        var bytes = ByteBuffer.wrap(disk.content(file));
+        return prefix(ByteBuffer.wrap(disk.content(file)), baseOffset, offset);
+    }
+
+    private static Prefix prefix(ByteBuffer bytes, long baseOffset, long offset) {
         var position = 0;
         var next = baseOffset;
         while (next < offset && bytes.limit() - position >= BatchFormat.HEADER_BYTES) {

@@ -231,8 +231,9 @@ final class SimLosses implements Activity {
     private static boolean isHidden(Path directory, FaultyStorage before, FaultyStorage after, Offset saved)
             throws IOException {
         var log = new StoredLog(after, directory).afterReplay();
-        return log.end() >= Math.max(saved.value(), log.recordedSyncedEnd())
-                && log.end() < new StoredLog(before, directory).afterReplay().end();
+        var whole = new StoredLog(before, directory).afterReplay();
+        var end = log.endAfterRepairFrom(whole);
+        return end >= Math.max(saved.value(), log.recordedSyncedEnd()) && end < whole.end();
     }
 
     private static void remove(FaultyStorage disk, Replica replica) throws IOException {
