@@ -3,7 +3,6 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.Totals.Intake;
 import io.weirlog.coordinator.queue.Totals.Kind;
-import java.util.List;
 import java.util.Optional;
 
 /// Accounts for the jobs of one partition, from feature level 4 on (Q3):
@@ -131,7 +130,10 @@ final class Books {
         var totals = moved.totals()
                 .plus(intake(unread - reopened, Math.min(unread, unreadBefore(reached)) - reopened))
                 .plus(Kind.GONE_BY_SEEK, unread + open - reopened);
-        return moved.with(totals, new Cursor.Marks(reached > target ? reached : 0, List.of()));
+        var dropped = source.cursor().marks().dropped().stream()
+                .filter(offset -> offset >= target)
+                .toList();
+        return moved.with(totals, new Cursor.Marks(reached > target ? reached : 0, dropped));
     }
 
     private long openFrom(long offset) {

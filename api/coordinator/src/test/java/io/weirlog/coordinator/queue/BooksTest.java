@@ -103,6 +103,29 @@ class BooksTest {
     }
 
     @Test
+    void aSeekKeepsTheDropsOfLaterJobs() {
+        bench.ask(dropping(15));
+        seek(12);
+        assertEquals("mail 12-15, mail 16-20", work(100, Verdict.DONE));
+        assertBooks(20, 0, new GoneBy(0, 0, 10, 1, 0, 0));
+    }
+
+    @Test
+    void aQueueBelowFeatureLevel4StoresNothingNew() {
+        var old = new QueueBench();
+        old.create(settings());
+        put(old.mail, 5);
+        old.take(2);
+        old.pass(QueueSettings.DEFAULT.leaseMillis());
+        old.mail.deleteBefore(1);
+        old.reload();
+        assertEquals(new Totals(0, 0, 1, 0, 0, 2), old.describe().totals());
+        assertEquals(Upgrade.NOT_YET, old.ask(dropping(1)));
+        assertEquals(
+                Upgrade.NOT_YET, old.ask(old.creation("other", "ann", settings().paused(true))));
+    }
+
+    @Test
     void dropsOfUnreadJobsAreBounded() {
         put(bench.mail, 200);
         for (int i = 0; i < JobControls.MARKS_MAX; i++) {

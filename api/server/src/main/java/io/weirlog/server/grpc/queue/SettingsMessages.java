@@ -111,11 +111,12 @@ final class SettingsMessages {
             return creation;
         }
         var patient = QueueSettings.PATIENT;
-        var settings = io.weirlog.v1.QueueSettings.newBuilder()
-                .setMaxAttempts(patient.attemptsMax())
-                .setMaxCrashes(patient.crashesMax());
+        var settings = io.weirlog.v1.QueueSettings.newBuilder().setMaxCrashes(patient.crashesMax());
+
         if (!namesBackoff(given)) {
-            settings.setMaxBackoff(ProtoTimes.duration(patient.backoffMillisMax()))
+            // A released program that chose its backoff has reckoned with five attempts.
+            settings.setMaxAttempts(patient.attemptsMax())
+                    .setMaxBackoff(ProtoTimes.duration(patient.backoffMillisMax()))
                     .setJitter(patient.jitter());
         }
         return creation.toBuilder().setSettings(settings.mergeFrom(given)).build();

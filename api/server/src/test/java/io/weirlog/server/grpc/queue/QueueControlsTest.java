@@ -143,7 +143,7 @@ class QueueControlsTest {
         assertEquals(
                 "7 attempts, 0 crashes, up to 300 s, jitter false",
                 retries(withFourJobs("seven").create(QueueSettings.newBuilder().setMaxAttempts(7))));
-        assertEquals("300 attempts, 5 crashes, up to 3600 s, jitter false", retries(withThreeWaiting("hourly")));
+        assertEquals("5 attempts, 5 crashes, up to 3600 s, jitter false", retries(withThreeWaiting("hourly")));
     }
 
     private static String retries(TestQueue queue) {

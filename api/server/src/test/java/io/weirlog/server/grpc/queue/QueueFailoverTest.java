@@ -16,6 +16,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.ElectLeadersRequest;
@@ -92,6 +93,39 @@ class QueueFailoverTest {
                 assertEquals(List.of(), queue.done(held));
                 assertEquals(2, queue.figures().getDone());
             }
+        }
+    }
+
+    @Test
+    void aPauseSuspectsAndTheBooksOutliveTheirCoordinator() throws Exception {
+        try (var cluster = TestCluster.ofThree(folder, NAME, 1)) {
+            int coordinator = at(cluster, 1).create(settings().clearBackoff()).coordinator();
+            var queue = at(cluster, coordinator % 3 + 1);
+            cluster.node(1).append(NAME, 0, "crashed", "dropped", "sound", "marked", "last");
+            queue.take(queue.request().setMaxJobs(2).setLease(ProtoTimes.duration(1)));
+            await(() -> queue.figures().getSuspects() == 2);
+            var control = ControlQueueRequest.newBuilder().setQueue(NAME);
+            for (int offset : List.of(1, 3)) {
+                control.getDropJobBuilder().setTopic(NAME).setOffset(offset);
+                assertEquals(1, queue.stub().controlQueue(control.build()).getJobs());
+            }
+            queue.stub()
+                    .controlQueue(control.setPause(ControlQueueRequest.Pause.getDefaultInstance())
+                            .build());
+            var stored = queue.describe().getSettings();
+
+            cluster.stopBeforeItsClients(coordinator);
+            assertEquals(List.of(), queue.poll());
+            assertEquals(stored, queue.describe().getSettings());
+            queue.stub()
+                    .controlQueue(control.setResume(ControlQueueRequest.Resume.getDefaultInstance())
+                            .build());
+            assertEquals(List.of("crashed"), texts(queue.take(queue.request().setMaxJobs(5))));
+            assertEquals(List.of("sound", "last"), texts(queue.take(2)));
+            var jobs = queue.figures();
+            assertEquals(
+                    List.of(5L, 3L, 2L),
+                    List.of(jobs.getPut(), jobs.getLeased(), jobs.getGoneBy().getOperator()));
         }
     }
 
