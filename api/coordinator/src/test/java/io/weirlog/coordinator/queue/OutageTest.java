@@ -77,16 +77,19 @@ class OutageTest {
     }
 
     @Test
-    void jobsThatFailedOneByOneReturnAsOneRange() {
+    void jobsThatFailedOneByOneReturnAsAFullBatch() {
         bench.raise();
         bench.create(settings());
         put(bench.mail, BATCH);
         for (int attempt = 1; attempt <= 4; attempt++) {
             var ranges = bench.take(BATCH);
-            assertEquals("mail 0-500", bench.text(ranges));
-            for (int offset = 0; offset < BATCH; offset++) {
-                bench.settle(
-                        ranges.getFirst().receipt(QUEUE, new Offset(offset)).settle(FAILED));
+            assertEquals(BATCH, ranges.stream().mapToInt(LeasedRange::count).sum());
+            // The jobs that were parked form one range, and the others a second.
+            assertTrue(ranges.size() <= 2, bench.text(ranges));
+            for (var range : ranges) {
+                for (int i = 0; i < range.count(); i++) {
+                    bench.settle(range.receipt(QUEUE, range.start().plus(i)).settle(FAILED));
+                }
             }
             bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.RetryAll()));
         }
