@@ -222,6 +222,24 @@ abstract class MoverScenarios {
         queue.calls().delete();
     }
 
+    @Test
+    void eachLeaderAllowsForTheHeadersOfALetterButNotForAClient() {
+        var queue = queue("headers");
+        queue.alterTopic(queue.deadTopic(), "max.message.bytes", "2000");
+        var noise = new byte[2000];
+        new Random(1).nextBytes(noise);
+        for (int partition = 0; partition < SomeQueue.PARTITIONS; partition++) {
+            var put = queue.request(0).setPartition(partition);
+            put.addRecordsBuilder().setValue(ByteString.copyFrom(noise));
+            queue.put(put);
+            assertEquals(
+                    ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                    SomeQueue.refusal(() -> queue.put(put.setTopic(queue.deadTopic()))));
+        }
+        queue.settle(queue.take(SomeQueue.PARTITIONS), JobOutcome.JOB_OUTCOME_BURY, "");
+        queue.awaitFigures(figures -> figures.getDead() == SomeQueue.PARTITIONS);
+    }
+
     private static String headers(ConsumedRecord letter) {
         return letter.getHeadersList().stream()
                 .map(header -> header.getKey().replace("weirlog.dead.", "") + "="
