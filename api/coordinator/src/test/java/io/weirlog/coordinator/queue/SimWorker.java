@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// A worker that takes jobs in a loop. While faults are on, it is slow, fails, settles twice, or vanishes with its
@@ -17,6 +18,7 @@ final class SimWorker {
     private final String name;
     private final Style style;
     private final SimTransactions transactions;
+    private Set<String> knownTopics = Set.of();
 
     enum Style {
         RECEIPTS,
@@ -42,12 +44,13 @@ final class SimWorker {
                         somePartitions(),
                         style == Style.SHARE_MEMBER && random.nextBoolean())
                 .passingSuspects(sim.fails(20));
-        var take = new QueueRequest.Take(queue, sim.newId(), 0, name, settlements, wish);
+        var take = new QueueRequest.Take(queue, sim.newId(), 0, name, settlements, withSomeRights(wish));
         if (sim.fails(5)) {
             sim.tell(new QueueRequest.EndWait(queue, take.request()));
         }
         sim.call(take, wish.waitMillis(), reply -> {
             if (reply instanceof QueueReply.Taken taken) {
+                knownTopics = taken.topics().orElse(knownTopics);
                 sim.history.confirmed(settlements, taken.outcomes());
                 taken.ranges().forEach(sim.history::received);
                 sim.time.after(random.nextInt(sim.fails(15) ? 500 : 40), () -> work(taken.ranges()));
@@ -55,6 +58,16 @@ final class SimWorker {
                 sim.time.after(200, () -> take(settlements));
             }
         });
+    }
+
+    private QueueRequest.Wish withSomeRights(QueueRequest.Wish wish) {
+        if (style != Style.RECEIPTS) {
+            return wish;
+        }
+        var readable = new TreeSet<>(knownTopics);
+        var refused = readable.stream().filter(_ -> sim.fails(15)).collect(Collectors.toSet());
+        readable.removeAll(refused);
+        return wish.withRights(new TopicRights(readable, refused), wish.waitMillis());
     }
 
     private Optional<Set<TopicPartition>> somePartitions() {

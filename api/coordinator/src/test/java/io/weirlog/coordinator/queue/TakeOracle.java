@@ -193,6 +193,10 @@ final class TakeOracle {
 
     private boolean wishes(QueueRequest.Take take, TopicPartition partition) {
         return take.wish().partitions().map(only -> only.contains(partition)).orElse(true)
+                && take.wish()
+                        .rights()
+                        .filter(rights -> rights.refused().contains(sim.topics.partition(partition).topic))
+                        .isEmpty()
                 && !model.settings.paused()
                 && model.pausedUntil.getOrDefault(partition, Long.MIN_VALUE) <= model.nowMillis;
     }

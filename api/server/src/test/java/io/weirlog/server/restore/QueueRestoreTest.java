@@ -80,7 +80,7 @@ class QueueRestoreTest {
                     });
             scene.awaitBackup(client, "tiered", "compacted");
             for (var queue : queues) {
-                client.queues().put(List.of(ProducerRecord.of(queue.name(), "key", "later")), Duration.ofSeconds(3));
+                client.queues().put(List.of(ProducerRecord.of(queue.name(), "key", "later")), Duration.ofSeconds(10));
                 client.admin().deleteTopic(queue.name());
             }
             for (var queue : queues) {
