@@ -74,7 +74,7 @@ public final class QueueSettings {
             return this;
         }
 
-        /// Whether a job waits for earlier ones with the same key and partition; default false.
+        /// Whether a job waits for earlier ones with the same key and topic; default false.
         public Builder orderByKey(boolean ordered) {
             proto.setOrderByKey(ordered);
             return this;
