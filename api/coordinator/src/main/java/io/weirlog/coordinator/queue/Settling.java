@@ -150,9 +150,9 @@ final class Settling {
         var lease = open.lease();
         var slot = open.slot().resumed(lease);
         if (verdict instanceof Verdict.Unreadable) {
-            open.source().readFailed(open, changes);
+            open.source().failedReads().failed(open, changes);
         } else if (!lease.ofMover() && !(verdict instanceof Verdict.GiveBack)) {
-            open.source().delivered(open);
+            open.source().failedReads().delivered(open);
         }
         switch (verdict) {
             case Verdict.Done _ -> complete(open, changes);

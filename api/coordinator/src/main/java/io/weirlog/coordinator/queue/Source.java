@@ -60,10 +60,7 @@ final class Source {
     private long dyingRecords;
     private long suspectRecords;
 
-    /// The first job that a broker failed to read. Offers need only headers, so they do not show damaged records.
-    private Optional<FailedRead> failedRead = Optional.empty();
-
-    private record FailedRead(long generation, long offset, long wallMillis) {}
+    private final FailedReads failedReads = new FailedReads(this);
 
     Source(WorkQueue queue, TopicPartition partition, Cursor cursor) {
         this.queue = queue.name();
@@ -268,30 +265,12 @@ final class Source {
         }
     }
 
-    void readFailed(OpenSlot open, Changes changes) {
-        if (openFailure().filter(known -> known.offset() <= open.start()).isEmpty()) {
-            failedRead = Optional.of(new FailedRead(cursor.generation(), open.start(), changes.wallMillis()));
-        }
-    }
-
-    /// Notes that the slot's records have reached a worker.
-    void delivered(OpenSlot open) {
-        failedRead = failedRead.filter(failed -> failed.offset() < open.start() || failed.offset() >= open.end());
-    }
-
-    private Optional<FailedRead> openFailure() {
-        return failedRead.filter(failed -> failed.generation() == cursor.generation()
-                && !slots(failed.offset(), failed.offset() + 1).isEmpty());
+    FailedReads failedReads() {
+        return failedReads;
     }
 
     Optional<QueueDescription.Trouble> trouble() {
-        return lookahead
-                .trouble()
-                .or(() -> openFailure()
-                        .map(failed -> new QueueDescription.Trouble(
-                                "the job at offset %d could not be read: its batch is damaged or its replicas are unavailable"
-                                        .formatted(failed.offset()),
-                                failed.wallMillis())));
+        return lookahead.trouble().or(failedReads::trouble);
     }
 
     QueueDescription.Backlog backlog() {

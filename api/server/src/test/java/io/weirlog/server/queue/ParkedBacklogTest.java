@@ -126,9 +126,16 @@ class ParkedBacklogTest {
         assertEquals(small.compacted.size(), large.compacted.size());
     }
 
+    /// The serial collector removes all garbage only in every fourth full collection.
     private static long usedHeapBytes() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long bytes = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            bytes = Math.min(
+                    bytes,
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
+        return bytes;
     }
 
     /// A queue whose partition has all its jobs already. Each step takes a millisecond.
