@@ -75,7 +75,7 @@ const commands = {
   seek: ({ consumer: name, to, ...place }) => consumers.get(name).consumer.seek(place, toPosition(to)),
   close: ({ consumer: name }) => consumers.get(name).consumer.close(),
   create_queue: ({ queue, topic, lease_ms: leaseMs, max_attempts: maxAttempts }) =>
-    client().queues.create(queue, { topics: [topic], leaseMs, maxAttempts }),
+    client().queues.create(queue, { topics: [topic], leaseMs, maxAttempts, deadTopic: '' }),
   pause_queue: ({ queue }) => client().queues.pause(queue),
   resume_queue: ({ queue }) => client().queues.resume(queue),
   async drop_job({ name }) {
