@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Reads the leased ranges of one Work stream, in the cheapest form that its client accepts. Its methods run on the
 /// stream's sequential executor.
 final class WorkReads {
-    /// The obstacle to stored batches usually lasts, as compression does. So this many reads do not try them again.
+    /// The obstacle to stored batches usually lasts, as compression does. So this many reads do not try them again,
+    /// unless they have more jobs: a short range in a large batch says nothing about a long one.
     private static final int READS_AFTER_MISS = 16;
 
     private final WorkerCalls shared;
@@ -26,6 +27,7 @@ final class WorkReads {
     private final long rangeBytesMax;
     private final AtomicInteger readsToSkip = new AtomicInteger();
     private volatile boolean lastWasStored;
+    private volatile int missedJobs;
 
     /// @param response is closed by its receiver
     record Read(Framed<WorkResponse> response, List<Receipt> jobs) {}
@@ -40,6 +42,10 @@ final class WorkReads {
         this.queue = initial.getQueue();
         this.bytesMax = shared.delivery().bytesMax(initial.getMaxBytes());
         this.rangeBytesMax = Math.min(initial.getMaxRangeBytes(), 2L * bytesMax);
+    }
+
+    static int jobs(List<LeasedRange> ranges) {
+        return ranges.stream().mapToInt(LeasedRange::count).sum();
     }
 
     /// Returns the most bytes of jobs for the next take.
@@ -59,7 +65,8 @@ final class WorkReads {
 
     /// Reads on another thread: that may take seconds, and the stream must extend its leases meanwhile.
     CompletableFuture<Read> start(List<LeasedRange> ranges) {
-        var triesStored = mayBeStored(ranges) && readsToSkip.getAndUpdate(left -> Math.max(0, left - 1)) == 0;
+        var triesStored = mayBeStored(ranges)
+                && (jobs(ranges) > missedJobs || readsToSkip.getAndUpdate(left -> Math.max(0, left - 1)) == 0);
         long bytes = bytesMax();
         return CompletableFuture.supplyAsync(
                 () -> (triesStored ? stored(ranges) : Optional.<Read>empty()).orElseGet(() -> singly(ranges, bytes)),
@@ -70,6 +77,7 @@ final class WorkReads {
         var response = shared.stored().read(queue, ranges, rangeBytesMax, stream.rights());
         lastWasStored = response.isPresent();
         if (response.isEmpty()) {
+            missedJobs = jobs(ranges);
             readsToSkip.set(READS_AFTER_MISS);
             return Optional.empty();
         }

@@ -43,11 +43,7 @@ final class WorkSession implements AutoCloseable {
     /// Completes when all abandoned leases are given back.
     private CompletableFuture<Void> abandoned = CompletableFuture.completedFuture(null);
 
-    private record Reading(List<LeasedRange> ranges, CompletableFuture<WorkReads.Read> result) {
-        int jobs() {
-            return ranges.stream().mapToInt(LeasedRange::count).sum();
-        }
-    }
+    private record Reading(List<LeasedRange> ranges, CompletableFuture<WorkReads.Read> result) {}
 
     WorkSession(WorkerCalls shared, WorkStream stream, String queue, WorkReads reads, HeldJobs held) {
         this.shared = shared;
@@ -144,7 +140,7 @@ final class WorkSession implements AutoCloseable {
                 read();
             }
         }
-        long jobsMax = Math.min(credit, held.room()) - (reading == null ? 0 : reading.jobs());
+        long jobsMax = Math.min(credit, held.room()) - (reading == null ? 0 : WorkReads.jobs(reading.ranges()));
         if (jobsMax > 0 && mayTake()) {
             take((int) jobsMax, updates.startRound());
         } else if (!updates.isSettling()) {
