@@ -50,7 +50,8 @@ public final class QueueLoad extends Benchmark {
         LATENCY,
         SLOW,
         HELD,
-        BEANSTALKD
+        BEANSTALKD,
+        BACKLOG
     }
 
     private interface Turn {
@@ -82,6 +83,13 @@ public final class QueueLoad extends Benchmark {
             description = "Of each cluster before the first case; default ${DEFAULT-VALUE}. Later cases get a third.")
     private int warmUpSeconds = 40;
 
+    @Option(
+            names = "--backlogs",
+            split = ",",
+            description = "The sizes of the case BACKLOG; default ${DEFAULT-VALUE}.",
+            paramLabel = "JOBS")
+    private List<Integer> backlogs = List.of(10_000, 1_000_000, 10_000_000);
+
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private final QueueCases cases = new QueueCases(faults);
     private boolean warm;
@@ -96,7 +104,7 @@ public final class QueueLoad extends Benchmark {
         var failed = new ArrayList<Case>();
         try (var contenders = Contenders.forQueues(NODES)) {
             for (var one : EnumSet.copyOf(chosen)) {
-                contenders.select(one == Case.BEANSTALKD ? List.of() : names);
+                contenders.select(one == Case.BEANSTALKD || one == Case.BACKLOG ? List.of() : names);
                 try {
                     measure(one, contenders);
                 } catch (Exception e) {
@@ -143,6 +151,7 @@ public final class QueueLoad extends Benchmark {
                         held(contenders),
                         new Goals().reaches(95, KEPT, PAGE_CACHE).reaches(95, KEPT, KAFKA_PORT));
             case BEANSTALKD -> besideBeanstalkd();
+            case BACKLOG -> Backlogs.measure(quick ? backlogs.subList(0, 1) : backlogs);
         }
     }
 
@@ -265,7 +274,7 @@ public final class QueueLoad extends Benchmark {
         return quick ? duration.dividedBy(QUICK_PART) : duration;
     }
 
-    private static void print(String title, Figures figures, Goals goals) {
+    static void print(String title, Figures figures, Goals goals) {
         System.out.printf("%n## %s%n%n", title);
         figures.print(System.out);
         System.out.println();
