@@ -3,8 +3,7 @@ import type { ErrorReason } from './contract';
 type Unprefixed<T> = T extends `ERROR_REASON_${infer Name}` ? Name : never;
 
 /** A reason from the contract, or one of the client's own. Newer brokers may send others. */
-export type Reason =
-  Unprefixed<ErrorReason> | 'UNREACHABLE' | 'TLS_FAILED' | 'BUFFER_FULL' | 'CLOSED' | 'HANDLER_FAILED' | 'UNSAFE_SETTING';
+export type Reason = Unprefixed<ErrorReason> | 'UNREACHABLE' | 'TLS_FAILED' | 'BUFFER_FULL' | 'CLOSED' | 'HANDLER_FAILED';
 
 /** `NOT_APPENDED`: the records are not in the log and never will be. `UNKNOWN`: they may be there. */
 export type Outcome = 'NOT_APPENDED' | 'UNKNOWN';

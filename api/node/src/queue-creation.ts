@@ -1,9 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { ignoring, Topics } from './admin';
+import { ignoring } from './admin';
 import type { Cluster } from './cluster';
-import { asFailure, failure } from './errors';
+import { failure } from './errors';
 import { noOthers, whole } from './options';
-import { isTransient } from './problems';
 import { toStart } from './records';
 import { fromMillis } from './wire';
 
@@ -25,15 +24,13 @@ export interface QueueOptions {
   /** Runs the jobs of one key in order. */
   orderByKey?: boolean;
   /**
-   * An existing topic for the jobs that were buried or have used all attempts. With `''` they are only counted.
-   * Default: the queue's name with `.dead`, which is created if it is missing.
+   * An existing topic for the jobs that were buried or have used all attempts. Without one they are only counted,
+   * and the process emits a warning, which `''` prevents.
    */
   deadTopic?: string;
   /** Leaves an existing queue as it is, instead of throwing `QUEUE_EXISTS`. */
   ifNotExists?: boolean;
 }
-
-type Create = (deadTopic?: string) => Promise<void>;
 
 /** @internal */
 export async function createQueue(cluster: Cluster, queue: string, options: QueueOptions): Promise<void> {
@@ -46,36 +43,16 @@ export async function createQueue(cluster: Cluster, queue: string, options: Queu
     maxCrashes: whole('maxCrashes', maxCrashes),
     backoff: fromMillis(whole('backoffMs', backoffMs)),
     orderByKey,
+    deadTopic,
   };
   // An older broker would ignore the setting.
   if (maxCrashes !== undefined && (await cluster.call('ClusterService/DescribeCluster', {})).featureLevel < CRASH_LIMIT_LEVEL) {
     throw failure('UNSUPPORTED', `maxCrashes needs feature level ${CRASH_LIMIT_LEVEL}`);
   }
-  const request = { queue, topics: topics.map((topic) => ({ topic })), requestId: randomBytes(16) };
-  const create: Create = async (dead) => {
-    const { warnings } = await cluster.call('QueueService/CreateQueue', { ...request, settings: { ...settings, deadTopic: dead } });
-    if (dead === '') return; // The program has chosen to keep no dead jobs.
-    for (const warning of warnings) cluster.warn(`created queue ${queue}`, failure('UNSAFE_SETTING', warning));
-  };
-  await (deadTopic === undefined ? withDefaultDeadTopic(cluster, queue, create) : create(deadTopic))
-    .catch(ignoring(ifNotExists && 'QUEUE_EXISTS'));
-}
-
-/** Version 0.3.0 set no dead topic, so its programs may lack the rights or the quota for one. They get a warning. */
-async function withDefaultDeadTopic(cluster: Cluster, queue: string, create: Create): Promise<void> {
-  const dead = `${queue}.dead`;
-  try {
-    await create(dead).catch(async (thrown: unknown) => {
-      const { reason, metadata } = asFailure(thrown);
-      if (reason !== 'UNKNOWN_TOPIC' || metadata.topic !== dead) throw thrown;
-      // An existing queue would not use the new topic.
-      if (await cluster.call('QueueService/DescribeQueue', { queue }).catch(() => undefined)) throw thrown;
-      await new Topics(cluster).create(dead, { ifNotExists: true });
-      await create(dead);
-    });
-  } catch (thrown) {
-    if (isTransient(asFailure(thrown))) throw thrown;
-    await create();
-    cluster.warn(`queue ${queue} cannot use the dead topic ${dead}`, thrown);
-  }
+  const request = { queue, topics: topics.map((topic) => ({ topic })), settings, requestId: randomBytes(16) };
+  await cluster.call('QueueService/CreateQueue', request).then(({ warnings }) => {
+    if (deadTopic === '') return; // The program has chosen to keep no dead jobs.
+    // `onWarning` is for failures, and a program may end on each of them.
+    for (const warning of warnings) process.emitWarning(warning, 'WeirlogWarning');
+  }, ignoring(ifNotExists && 'QUEUE_EXISTS'));
 }

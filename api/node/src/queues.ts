@@ -24,6 +24,8 @@ export interface Job extends ConsumedRecord {
   readonly queue: string;
   /** 1 for the first delivery. */
   readonly attempt: number;
+  /** The job may have crashed a worker. A caller of `take` should run it alone. */
+  readonly suspect?: boolean;
   readonly receipt: Buffer;
 }
 
@@ -48,7 +50,7 @@ function toPosition({ topic, partition, offset }: JobPosition): contract.QueuePo
 }
 
 export function toJob(queue: string, job: contract.Job): Job {
-  return Object.assign(decodeRecord(job, job.record), { queue, attempt: job.attempt, receipt: job.receipt });
+  return Object.assign(decodeRecord(job, job.record), { queue, attempt: job.attempt, suspect: job.suspect, receipt: job.receipt });
 }
 
 export function settlement({ receipt }: Job, outcome: JobOutcome, reason = '', delayMs?: number): contract.Settlement {
@@ -59,6 +61,7 @@ export function settlement({ receipt }: Job, outcome: JobOutcome, reason = '', d
     // The round trip replaces half a surrogate pair, for which the broker would reject the whole message.
     reason: Buffer.from(reason.slice(0, REASON_CHARACTERS_MAX)).toString(),
     duration: fromMillis(whole('delayMs', delayMs)) ?? null,
+    crashed: false,
   };
 }
 

@@ -24,8 +24,9 @@ brokerTest('jobs are retried, dropped and accounted for', {}, async ({ client: {
   assert.equal((await queues.take(topic))[0].text, 'b');
 });
 
-brokerTest('dead jobs are kept by default, and can be redriven or kicked', {}, async ({ client: { queues }, topic, fill }) => {
-  await queues.create(topic);
+brokerTest('dead jobs can be redriven or kicked', {}, async ({ client: { queues, topics }, topic, fill }) => {
+  await topics.create(`${topic}.dead`);
+  await queues.create(topic, { deadTopic: `${topic}.dead` });
   await fill(['a']);
   let [job] = await queues.take(topic);
   for (const redrive of [true, false]) {
@@ -37,20 +38,22 @@ brokerTest('dead jobs are kept by default, and can be redriven or kicked', {}, a
   }
 });
 
-brokerTest('a queue that declines a dead topic gets none later', {}, async ({ client, topic, fill, warnings }) => {
-  await client.queues.create(topic, { deadTopic: '', leaseMs: 500, maxCrashes: 2 });
-  await client.queues.create(topic, { ifNotExists: true });
-  await assert.rejects(client.topics.describe(`${topic}.dead`), { reason: 'UNKNOWN_TOPIC' });
-  assert.deepEqual(warnings, []);
+brokerTest('a crashed job is a suspect, and dies at the crash limit', {}, async ({ client: { queues }, topic, fill }) => {
+  await queues.create(topic, { deadTopic: '', leaseMs: 500, maxCrashes: 2 });
   await fill(['a']);
-  for (const attempt of [1, 2]) assert.equal((await client.queues.take(topic))[0].attempt, attempt);
-  await until(client.queues, topic, ({ dead }) => dead === 1);
+  for (const suspect of [false, true]) assert.equal((await queues.take(topic))[0].suspect, suspect);
+  await until(queues, topic, ({ dead }) => dead === 1);
 });
 
-brokerTest('a queue is created even if its default dead topic is refused', {}, async ({ client, topic, warnings }) => {
-  const queue = `${topic} is no topic's name`;
-  await client.queues.create(queue, { topics: [topic] });
-  assert.ok((await client.queues.list()).includes(queue));
-  assert.equal(warnings[0].reason, 'UNSAFE_SETTING');
-  assert.match(warnings.at(-1).message, /cannot use the dead topic/);
+brokerTest('a queue gets no dead topic by default, and warns unless it was declined', {}, async ({ t, client, topic, warnings }) => {
+  const emitted = [];
+  const listener = ({ name, message }) => name === 'WeirlogWarning' && emitted.push(message);
+  process.on('warning', listener);
+  t.after(() => process.off('warning', listener));
+  await client.queues.create(`${topic}-declined`, { topics: [topic], deadTopic: '' });
+  await client.queues.create(topic);
+  await client.topics.create(`${topic}.dead`);
+  assert.equal(emitted.length, 1);
+  assert.match(emitted[0], new RegExp(`'${topic}' has no dead topic`));
+  assert.deepEqual(warnings, []);
 });

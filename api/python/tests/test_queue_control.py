@@ -41,21 +41,46 @@ class QueueControlTest(BrokerTest):
         with self.assertLogs("weirlog", "INFO"):
             self.client.create_queue(self.name, dead_topic="", lease=0.5, max_crashes=2)
         self.client.put(self.name, "a")
-        self.assertEqual([1, 2], [self.take().attempt for _ in range(2)])
+        self.assertEqual([(1, False), (2, True)], [(job.attempt, job.suspect) for job in (self.take(), self.take())])
         until(lambda: self.client.describe_queue(self.name).dead == 1)
 
-    def test_a_slow_job_delays_a_suspect_only_briefly(self):
-        self.client.create_queue(self.name, lease=3)
-        self.client.put(self.name, "suspect", "slow")
-        self.take()
-        ran, overtaken = threading.Event(), []
+    def test_a_suspect_waits_for_a_slow_job_without_stopping_the_others(self):
+        client, name = self.client, self.name
+        client.create_queue(name, lease=6)
+        client.put(name, "suspect", "slow")
+        lost = self.take()
+        later_ran, finished = threading.Event(), []
 
         def handle(job):
-            if job.record.text == "suspect":
-                ran.set()
-            else:
-                overtaken.append(ran.wait(DEADLINE))
-                self.client.stop()
+            if job.record.text == "slow":
+                client.pause_queue(name)
+                client.settle(lost, "extend", seconds=0.001)
+                until(lambda: client.describe_queue(name).leased == 1)
+                client.resume_queue(name)
+                client.put(name, "later")
+                later_ran.wait(DEADLINE)
+            finished.append((job.record.text, job.attempt))
+            if job.record.text == "later":
+                later_ran.set()
+            if len(finished) == 3:
+                client.stop()
 
-        self.client.work(self.name, handle, concurrency=2)
-        self.assertEqual([True], overtaken)
+        client.work(name, handle, concurrency=3)
+        self.assertEqual([("later", 1), ("slow", 1), ("suspect", 2)], finished)
+
+    def test_suspects_and_other_jobs_take_turns(self):
+        client, name = self.client, self.name
+        client.create_queue(name)
+        client.put(name, "s1", "s2", "other")
+        for lost in self.take(), self.take():
+            client.settle(lost, "extend", seconds=0.001)
+        until(lambda: client.describe_queue(name).leased == 0)
+        finished = []
+
+        def handle(job):
+            finished.append(job.record.text)
+            if len(finished) == 3:
+                client.stop()
+
+        client.work(name, handle, concurrency=3)
+        self.assertEqual(["s1", "other", "s2"], finished)

@@ -29,6 +29,15 @@ class Job:
     lease: float
     receipt: bytes = field(repr=False)
 
+    @property
+    def suspect(self) -> bool:
+        """Whether the job may have crashed a worker. A caller of `take` should then run it alone."""
+        return isinstance(self, SuspectJob)
+
+
+class SuspectJob(Job):
+    """A further field in `Job` would break programs that unpack its fields."""
+
 
 async def create_queue(
     cluster: Cluster,
@@ -93,20 +102,20 @@ async def put(cluster: Cluster, topic: str, *records: NewRecord | Data, delay: f
     await cluster.call("QueueService/Put", request, pb.PutResponse, writes="repeatable")
 
 
-async def take(cluster: Cluster, queue: str, *, max_jobs: int = 1, wait: float = 20) -> list[Job]:
+async def take(
+    cluster: Cluster, queue: str, *, max_jobs: int = 1, wait: float = 20, skip_suspects: bool = False
+) -> list[Job]:
     """Leases jobs. Waits up to `wait` seconds, at most 60, for the first one."""
-    return [job for job, _ in await take_marked(cluster, queue, max_jobs, wait)]
-
-
-async def take_marked(cluster: Cluster, queue: str, max_jobs: int, wait: float) -> list[tuple[Job, bool]]:
-    """Like `take`, but also says of each job whether it is suspected of crashing workers."""
     request = pb.TakeRequest(queue=queue, max_jobs=max_jobs, max_wait=duration(wait), request_id=new_request_id())
+    request.skip_suspects = skip_suspects
     taken = await cluster.retry(
         lambda to, timeout: to.call("QueueService/Take", request, pb.TakeResponse, timeout + wait)
     )
     lease = taken.lease.ToMilliseconds() / 1000
     return [
-        (Job(queue, decode(job.topic, job.partition, job.record), job.attempt, lease, job.receipt), job.suspect)
+        (SuspectJob if job.suspect else Job)(
+            queue, decode(job.topic, job.partition, job.record), job.attempt, lease, job.receipt
+        )
         for job in taken.jobs
     ]
 

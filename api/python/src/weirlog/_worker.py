@@ -9,14 +9,20 @@ from queue import SimpleQueue
 from time import monotonic
 
 from ._errors import UnavailableError, WeirlogError
-from ._queues import Job, settle, take_marked
+from ._queues import Job, settle, take
 from ._runtime import check_positive, log, wait_for
 from ._session import Session
+from ._suspect_turns import SuspectTurns
 
 # A handler that hangs loses its job after this time.
 _HOLD_SECONDS_MAX = 3600
-_DRAIN_SECONDS_MAX = 10
+# A take that passes over suspects ends soon, because the worker may have become idle.
+_OTHERS_WAIT_SECONDS = 0.25
 _JOBS_PER_TAKE_MAX = 10_000
+
+
+def _name(job: Job) -> str:
+    return f"the job {job.record.topic}-{job.record.partition}@{job.record.offset}"
 
 
 class Retry(Exception):
@@ -71,7 +77,8 @@ class Worker:
         self._session = session
         self._cluster = session.cluster
         self._queue, self._start, self._concurrency = queue, start, concurrency
-        self._running: set[asyncio.Task[None]] = set()
+        self._running: dict[asyncio.Task[None], float] = {}  # Each task has the time at which its hold ends.
+        self._turns = SuspectTurns()
         self._stop = asyncio.Event()
         self._ended = asyncio.Event()
         self._failure: Exception | None = None
@@ -108,23 +115,23 @@ class Worker:
     async def _take_jobs(self, stop: asyncio.Task[object]) -> None:
         connected = False
         while not self._stopping:
-            self._running = {task for task in self._running if not task.done()}
+            self._running = {task: end for task, end in self._running.items() if not task.done()}
             free = min(self._concurrency - len(self._running), _JOBS_PER_TAKE_MAX)
             if not free:
                 await asyncio.wait(self._running, return_when=asyncio.FIRST_COMPLETED)
                 continue
-            taking = asyncio.create_task(take_marked(self._cluster, self._queue, free, wait=20 if connected else 0))
+            taking = asyncio.create_task(self._take(free, wait=20 if connected else 0))
             await asyncio.wait([taking, stop], return_when=asyncio.FIRST_COMPLETED)
             # The jobs of an answer in flight would stay leased if the call were cancelled at once.
             await asyncio.wait([taking], timeout=0.5)
             if taking.cancel():
                 return
             try:
-                for job, suspect in taking.result():
-                    if suspect:
-                        await self._work_alone(job)
+                for job in taking.result():
+                    if job.suspect and self._concurrency > 1:
+                        await self._work_alone(job, stop)
                     else:
-                        self._running.add(asyncio.create_task(self._work(job)))
+                        self._launch(job)
                 connected = True
             except UnavailableError as error:
                 if not connected:
@@ -132,20 +139,55 @@ class Worker:
                 log.warning("the worker of %s keeps trying: %s", self._queue, error)
                 await wait_for(self._stop, 1)
 
-    async def _work_alone(self, job: Job) -> None:
-        """Runs a job that may crash the process, and takes no other meanwhile.
+    async def _take(self, free: int, wait: float) -> list[Job]:
+        busy = bool(self._leased())
+        if skips := self._turns.begin_take(busy=busy):
+            wait = _OTHERS_WAIT_SECONDS if busy else 0
+        jobs = await take(self._cluster, self._queue, max_jobs=free, wait=wait, skip_suspects=skips)
+        if not jobs and not self._leased():
+            self._turns.idle()
+        return jobs
 
-        The wait for running jobs is short, or one slow job would idle the worker. A job that a crash then interrupts
-        is a suspect itself, so it never runs beside this one again.
-        """
-        if self._running:
-            await asyncio.wait(self._running, timeout=min(job.lease / 3, _DRAIN_SECONDS_MAX))
-        working = asyncio.create_task(self._work(job))
-        self._running.add(working)
-        await asyncio.wait([working], timeout=_HOLD_SECONDS_MAX)
+    def _launch(self, job: Job) -> asyncio.Task[None]:
+        task = asyncio.create_task(self._work(job))
+        self._running[task] = monotonic() + _HOLD_SECONDS_MAX
+        return task
+
+    def _leased(self) -> list[asyncio.Task[None]]:
+        """Returns the running tasks, except hung ones that have lost their jobs."""
+        now = monotonic()
+        return [task for task, end in self._running.items() if now < end and not task.done()]
+
+    async def _work_alone(self, job: Job, stop: asyncio.Task[object]) -> None:
+        """Runs a suspect once the running jobs have ended, or releases it if they take too long."""
+        began = monotonic()
+        if self._leased():
+            await self._drain(job, stop)
+            busy = bool(self._leased())
+            try:
+                # The extension fails if the suspect was dropped or has gone to another worker meanwhile.
+                await settle(self._cluster, job, "release" if busy else "extend")
+            except WeirlogError as error:
+                log.warning("%s was not begun: %s", _name(job), error)
+                return
+            if busy:
+                self._turns.gave_up(_name(job), monotonic() - began)
+                return
+        self._turns.drained(monotonic() - began)
+        await asyncio.wait([self._launch(job)], timeout=_HOLD_SECONDS_MAX)
+
+    async def _drain(self, suspect: Job, stop: asyncio.Task[object]) -> None:
+        extending = asyncio.create_task(self._extend(suspect))
+        end = monotonic() + self._turns.patience(_name(suspect))
+        try:
+            for task in self._leased():
+                seconds = min(end, self._running[task]) - monotonic()
+                await asyncio.wait([task, stop], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            extending.cancel()
 
     async def _work(self, job: Job) -> None:
-        name = f"the job {job.record.topic}-{job.record.partition}@{job.record.offset}"
+        name = _name(job)
         try:
             if self._stopping or not (running := self._begin(job)):
                 await settle(self._cluster, job, "release")
@@ -174,10 +216,12 @@ class Worker:
 
     async def _handle(self, job: Job, running: Future[BaseException | None]) -> BaseException | None:
         extending = asyncio.create_task(self._extend(job))
+        began = monotonic()
         try:
             return await asyncio.wrap_future(running)
         finally:
             extending.cancel()
+            self._turns.job_seconds = monotonic() - began
 
     async def _extend(self, job: Job) -> None:
         until = monotonic() + _HOLD_SECONDS_MAX

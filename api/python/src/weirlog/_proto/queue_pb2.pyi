@@ -508,19 +508,21 @@ class SettleResponse(_message.Message):
     def __init__(self, refused: _Optional[_Iterable[_Union[RefusedReceipt, _Mapping]]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class Settlement(_message.Message):
-    __slots__ = ["duration", "outcome", "reason", "receipt"]
+    __slots__ = ["crashed", "duration", "outcome", "reason", "receipt"]
+    CRASHED_FIELD_NUMBER: _ClassVar[int]
     DURATION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
     RECEIPT_FIELD_NUMBER: _ClassVar[int]
+    crashed: bool
     duration: _duration_pb2.Duration
     outcome: JobOutcome
     reason: str
     receipt: bytes
-    def __init__(self, receipt: _Optional[bytes] = ..., outcome: _Optional[_Union[JobOutcome, str]] = ..., duration: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., reason: _Optional[str] = ...) -> None: ...
+    def __init__(self, receipt: _Optional[bytes] = ..., outcome: _Optional[_Union[JobOutcome, str]] = ..., duration: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., reason: _Optional[str] = ..., crashed: bool = ...) -> None: ...
 
 class TakeRequest(_message.Message):
-    __slots__ = ["done", "lease", "max_bytes", "max_jobs", "max_wait", "queue", "request_id", "settlements"]
+    __slots__ = ["done", "lease", "max_bytes", "max_jobs", "max_wait", "queue", "request_id", "settlements", "skip_suspects"]
     DONE_FIELD_NUMBER: _ClassVar[int]
     LEASE_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
@@ -529,6 +531,7 @@ class TakeRequest(_message.Message):
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     SETTLEMENTS_FIELD_NUMBER: _ClassVar[int]
+    SKIP_SUSPECTS_FIELD_NUMBER: _ClassVar[int]
     done: _containers.RepeatedScalarFieldContainer[bytes]
     lease: _duration_pb2.Duration
     max_bytes: int
@@ -537,7 +540,8 @@ class TakeRequest(_message.Message):
     queue: str
     request_id: bytes
     settlements: _containers.RepeatedCompositeFieldContainer[Settlement]
-    def __init__(self, queue: _Optional[str] = ..., done: _Optional[_Iterable[bytes]] = ..., settlements: _Optional[_Iterable[_Union[Settlement, _Mapping]]] = ..., max_jobs: _Optional[int] = ..., max_bytes: _Optional[int] = ..., max_wait: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    skip_suspects: bool
+    def __init__(self, queue: _Optional[str] = ..., done: _Optional[_Iterable[bytes]] = ..., settlements: _Optional[_Iterable[_Union[Settlement, _Mapping]]] = ..., max_jobs: _Optional[int] = ..., max_bytes: _Optional[int] = ..., max_wait: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., request_id: _Optional[bytes] = ..., skip_suspects: bool = ...) -> None: ...
 
 class TakeResponse(_message.Message):
     __slots__ = ["coordinator", "jobs", "lease", "refused"]

@@ -7,6 +7,7 @@ public final class Job {
     private final String queue;
     private final JobReceipt receipt;
     private final int attempt;
+    private final boolean suspect;
     private final ConsumerRecord record;
     private final int sizeBytes;
 
@@ -15,14 +16,16 @@ public final class Job {
                 queue,
                 new JobReceipt(job.getReceipt(), 0),
                 job.getAttempt(),
+                job.getSuspect(),
                 QueueProtos.record(job),
                 job.getSerializedSize());
     }
 
-    Job(String queue, JobReceipt receipt, int attempt, ConsumerRecord record, int sizeBytes) {
+    Job(String queue, JobReceipt receipt, int attempt, boolean suspect, ConsumerRecord record, int sizeBytes) {
         this.queue = queue;
         this.receipt = receipt;
         this.attempt = attempt;
+        this.suspect = suspect;
         this.record = record;
         this.sizeBytes = sizeBytes;
     }
@@ -44,6 +47,11 @@ public final class Job {
     /// Returns 1 for the first delivery.
     public int attempt() {
         return attempt;
+    }
+
+    /// Returns whether the job may have crashed a worker. A caller of [Queues#take] should then run it alone.
+    public boolean suspect() {
+        return suspect;
     }
 
     ByteString receipt() {

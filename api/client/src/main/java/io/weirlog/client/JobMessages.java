@@ -49,7 +49,7 @@ final class JobMessages {
                             reader.valueCopy(),
                             reader.headers());
                     var receipt = new JobReceipt(receipts.getFirst(), index++);
-                    jobs.add(new Job(queue, receipt, range.getAttempt(), record, reader.recordBytes()));
+                    jobs.add(new Job(queue, receipt, range.getAttempt(), false, record, reader.recordBytes()));
                 }
             }
         }

@@ -73,6 +73,12 @@ public final class JobResult {
         return RELEASE;
     }
 
+    /// Like [#retry(String)], for a failure that ends the worker. A plain retry would end hundreds of workers.
+    static JobResult crashed(String reason) {
+        return new JobResult(
+                retry(reason).settlement.toBuilder().setCrashed(true).build(), List.of());
+    }
+
     JobResult withDuration(Duration duration) {
         return new JobResult(
                 settlement.toBuilder().setDuration(ToProto.duration(duration)).build(), records);

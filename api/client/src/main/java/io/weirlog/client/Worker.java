@@ -104,7 +104,7 @@ public final class Worker implements AutoCloseable {
             return JobResult.retry(e.toString());
         } catch (Error e) {
             fail(e);
-            return JobResult.retry(e.toString());
+            return JobResult.crashed(e.toString());
         }
     }
 

@@ -170,12 +170,8 @@ final class RequestChecks {
                         0,
                         QueueLimits.RETRY_MILLIS_MAX);
             case Verdict.Extend extend -> extend.millis().ifPresent(this::lease);
-            case Verdict.Done _,
-                    Verdict.Lost _,
-                    Verdict.Bury _,
-                    Verdict.GiveBack _,
-                    Verdict.Unreadable _,
-                    Verdict.Gone _ -> {}
+            case Verdict.Lost(var retry) -> verdict(retry);
+            case Verdict.Done _, Verdict.Bury _, Verdict.GiveBack _, Verdict.Unreadable _, Verdict.Gone _ -> {}
         }
     }
 

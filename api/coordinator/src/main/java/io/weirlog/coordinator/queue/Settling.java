@@ -158,8 +158,7 @@ final class Settling {
             case Verdict.Done _ -> complete(open, changes);
             case Verdict.Gone _ -> open.source().books().missing(open, changes);
             case Verdict.Retry retry -> retry(open, slot.withCrashes(0), retry, changes);
-            case Verdict.Lost(var reason) ->
-                retry(open, Attempts.crashed(slot, queue), new Verdict.Retry(OptionalLong.of(0), reason), changes);
+            case Verdict.Lost(var retry) -> retry(open, Attempts.crashed(slot, queue), retry, changes);
             case Verdict.Bury(var reason) ->
                 die(open, slot.settled(Slot.READY, slot.attempts()), new Death(Death.Cause.BURIED, reason), changes);
             case Verdict.GiveBack _ ->

@@ -29,8 +29,13 @@ public sealed interface Verdict {
         }
     }
 
-    /// The worker has gone without a report. The record is ready at once, and the attempt counts as a crash.
-    record Lost(String reason) implements Verdict {}
+    /// The worker has not survived the attempt, which counts as a crash.
+    record Lost(Retry retry) implements Verdict {
+        /// Makes the record ready at once.
+        public Lost(String reason) {
+            this(new Retry(OptionalLong.of(0), reason));
+        }
+    }
 
     /// No worker has begun the record. It is ready at once, and the attempt does not count.
     record GiveBack() implements Verdict {}

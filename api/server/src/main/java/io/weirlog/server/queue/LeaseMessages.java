@@ -91,8 +91,9 @@ public final class LeaseMessages {
                         millis.ifPresent(message::setMillis);
                         yield JobVerdict.Kind.KIND_RETRY;
                     }
-                    case Verdict.Lost(var reason) -> {
-                        message.setReason(reason).setMillis(0).setLost(true);
+                    case Verdict.Lost(Verdict.Retry(var millis, var reason)) -> {
+                        message.setReason(reason).setLost(true);
+                        millis.ifPresent(message::setMillis);
                         yield JobVerdict.Kind.KIND_RETRY;
                     }
                     case Verdict.Extend(var millis, var holdMillisMax) -> {
@@ -114,7 +115,7 @@ public final class LeaseMessages {
             case KIND_BURY -> new Verdict.Bury(message.getReason());
             case KIND_RETRY ->
                 message.getLost()
-                        ? new Verdict.Lost(message.getReason())
+                        ? new Verdict.Lost(new Verdict.Retry(millis, message.getReason()))
                         : new Verdict.Retry(millis, message.getReason());
             case KIND_EXTEND ->
                 new Verdict.Extend(

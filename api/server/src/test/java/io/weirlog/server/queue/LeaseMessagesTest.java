@@ -25,6 +25,7 @@ class LeaseMessagesTest {
             Verdict.DONE,
             Verdict.GONE,
             new Verdict.Lost("closed"),
+            new Verdict.Lost(new Verdict.Retry(OptionalLong.empty(), "out of memory")),
             new Verdict.Extend(OptionalLong.of(1), OptionalLong.of(2)),
             Verdict.GIVE_BACK,
             Verdict.UNREADABLE,

@@ -95,10 +95,12 @@ final class Receipts {
             case JOB_OUTCOME_DONE -> Verdict.DONE;
             case JOB_OUTCOME_RELEASE -> Verdict.GIVE_BACK;
             case JOB_OUTCOME_BURY -> new Verdict.Bury(reason);
-            case JOB_OUTCOME_RETRY ->
-                new Verdict.Retry(
+            case JOB_OUTCOME_RETRY -> {
+                var retry = new Verdict.Retry(
                         millis("duration", one.hasDuration(), one.getDuration(), 0, QueueLimits.RETRY_MILLIS_MAX),
                         reason);
+                yield one.getCrashed() ? new Verdict.Lost(retry) : retry;
+            }
             case JOB_OUTCOME_EXTEND ->
                 new Verdict.Extend(
                         leaseMillis("duration", one.hasDuration(), one.getDuration()),

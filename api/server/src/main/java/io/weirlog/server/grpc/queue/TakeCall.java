@@ -52,6 +52,7 @@ final class TakeCall implements OpenStreams.OpenStream {
     private final UnreadAnswers unread;
     private final String queue;
     private final boolean isLarge;
+    private final boolean skipsSuspects;
     private final UUID id;
     private final int jobsMax;
     private final long bytesMax;
@@ -72,6 +73,7 @@ final class TakeCall implements OpenStreams.OpenStream {
         this.unread = shared.newUnread();
         this.queue = request.getQueue();
         this.id = request.hasRequestId() ? LeaseMessages.requestId(request.getRequestId()) : JobDelivery.newRequest();
+        this.skipsSuspects = request.getSkipSuspects();
         this.jobsMax = Math.max(1, request.getMaxJobs());
         this.bytesMax = Math.min(
                 shared.delivery().bytesMax(request.getMaxBytes()), origin.atOnce(QuotaKey.BYTES_READ_PER_SECOND));
@@ -125,7 +127,7 @@ final class TakeCall implements OpenStreams.OpenStream {
 
     /// Returns whether another take is likely to find jobs.
     private boolean take(long waitMillis, TakeResponse.Builder response) {
-        var wish = JobDelivery.wish(jobsMax, bytesMax, waitMillis, leaseMillis);
+        var wish = JobDelivery.wish(jobsMax, bytesMax, waitMillis, leaseMillis).passingSuspects(skipsSuspects);
         var taking = shared.takes().take(queue, id, JobDelivery.holder(origin), receipts.settlements(), wish, rights);
         var taken = await(taking);
         settled(taken.outcomes(), response);

@@ -4,24 +4,28 @@ import static io.weirlog.server.fixture.TestQueue.texts;
 import static io.weirlog.server.grpc.queue.TestWorker.credit;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.SettleRequest;
 import io.weirlog.v1.Settlement;
 import io.weirlog.v1.WorkUpdate;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Suspects and hung jobs on Work streams, with only the messages that the clients of 0.3.0 send.
+/// Suspects and hung jobs. The raw Work streams use only the messages that the clients of 0.3.0 send.
 @Timeout(120)
 class CrashingWorkersTest {
     @RegisterExtension
@@ -130,6 +134,33 @@ class CrashingWorkersTest {
         var suspect = queue.takeOne();
         assertTrue(suspect.getSuspect());
         assertEquals(2, suspect.getAttempt());
+    }
+
+    @Test
+    void aTakeMarksASuspectOrSkipsIt() {
+        var queue = queue("skips", "suspect", "other");
+        crash(queue, queue.take(1));
+        assertEquals(List.of("other"), texts(queue.take(queue.request().setSkipSuspects(true))));
+        assertTrue(node.client()
+                .queues()
+                .take(queue.name(), 1, Duration.ofSeconds(30))
+                .getFirst()
+                .suspect());
+    }
+
+    @Test
+    void anErrorThatEndsAJavaWorkerCountsAsACrash() {
+        var queue = queue("error", "poison");
+        queue.alter(AlterQueueRequest.newBuilder()
+                .setSettings(TestQueue.settings().setMaxAttempts(300).setMaxCrashes(2)));
+        for (int crashes = 0; crashes < 2; crashes++) {
+            try (var worker = node.client().worker(queue.name(), _ -> {
+                throw new StackOverflowError();
+            })) {
+                assertThrows(ExecutionException.class, worker.ended()::get);
+            }
+        }
+        assertEquals(1, queue.figures().getDead());
     }
 
     @Test

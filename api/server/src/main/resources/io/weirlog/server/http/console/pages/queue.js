@@ -38,6 +38,7 @@ const totalsLine = (all = {}) => {
   return all.put !== undefined && div({class: 'summary'},
     ...['put', 'repeated', 'kicked', 'dying', 'dead'].map(name => span(`${count(all[name])} ${name}`)),
     span(`${count(all.gone)} gone`, reasons && ` (${reasons})`),
+    number(all.suspects) > 0 && span(plural(all.suspects, 'suspect')),
     number(all.delayed_gone) > 0 && span(`${plural(all.delayed_gone, 'delayed job')} of deleted topics`));
 };
 
