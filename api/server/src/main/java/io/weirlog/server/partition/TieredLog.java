@@ -130,7 +130,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             return known;
         }
         var localStart = local.logStartOffset();
-        var head = headBefore(localStart);
+        var head = headBefore(localStart).filter(found -> !found.end().isBefore(localStart));
         if (head.isEmpty()) {
             return known;
         }
@@ -175,7 +175,10 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             return inLog;
         }
         return archived(head.get())
-                .findByTimestamp(millis, localStart, local.config().decompressedBytesMax())
+                .findByTimestamp(
+                        millis,
+                        searchEnd(head.get(), localStart),
+                        local.config().decompressedBytesMax())
                 .filter(found -> found.offset().isBefore(upTo))
                 .or(() -> inLog);
     }
@@ -188,11 +191,15 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             return inLog;
         }
         return archived(head.get())
-                .findLatest(localStart, local.config().decompressedBytesMax())
+                .findLatest(searchEnd(head.get(), localStart), local.config().decompressedBytesMax())
                 .filter(found -> found.offset().isBefore(upTo))
                 .filter(found -> inLog.isEmpty()
                         || found.timestampMillis() >= inLog.get().timestampMillis())
                 .or(() -> inLog);
+    }
+
+    private static Offset searchEnd(ArchiveHead head, Offset localStart) {
+        return head.end().isBefore(localStart) ? head.end() : localStart;
     }
 
     /// Returns the head if only the archive has the offset.
@@ -204,12 +211,13 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
                         offset.isBefore(localStart) && !offset.isBefore(head.start()) && offset.isBefore(head.end()));
     }
 
-    /// Returns the head if the archive has the records just before the log.
+    /// Returns the head if the archive has records before the log, even if a gap follows them.
     private Optional<ArchiveHead> headBefore(Offset localStart) throws ArchiveReadException {
         requireNewestHead();
         return local.tier()
                 .head()
-                .filter(head -> head.start().isBefore(localStart) && !head.end().isBefore(localStart));
+                .filter(head ->
+                        head.start().isBefore(localStart) && head.contents().isPresent());
     }
 
     /// A reader that was told that its offset is out of range would skip records that the store has (A7).

@@ -162,6 +162,16 @@ class TieredLogTest {
     }
 
     @Test
+    void searchesByTimeFindTheArchiveBeforeRecordsThatTheLogHasLost() throws Exception {
+        log.local().deleteRecordsBefore(END);
+
+        assertThrows(NotCachedException.class, () -> log.findByTimestamp(10, END));
+        assertEquals(Offset.ZERO, log.findByTimestamp(10, END).orElseThrow().offset());
+        assertThrows(NotCachedException.class, () -> log.findLatest(END));
+        assertEquals(Offset.ZERO, log.findLatest(END).orElseThrow().offset());
+    }
+
+    @Test
     void readersWaitInARecoveryForRecordsThatALostHistoryHasArchived() throws Exception {
         log.local().deleteRecordsBefore(END);
         log.local().reconfigure(LogConfig.builder().held(true).build());
