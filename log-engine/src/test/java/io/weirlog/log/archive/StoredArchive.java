@@ -47,18 +47,29 @@ final class StoredArchive {
 
     /// Stores an object of the current version, which no manifest names yet.
     ArchivedObject put(int offset, String value) throws Exception {
+        return put(offset, offset + 1, value);
+    }
+
+    /// Each block has two batches.
+    ArchivedObject put(int from, int to, String value) throws Exception {
+        try (var writer = new ObjectWriter(new Offset(from), 100)) {
+            for (int offset = from; offset < to; offset++) {
+                writer.append(batch(offset, value));
+            }
+            var object = writer.finish(new Offset(to), List.of()).describe(newKey(ArchiveKey.Kind.RECORDS));
+            store.put(object.key(), new ObjectStore.Body(object.sizeBytes(), writer::open));
+            return object;
+        }
+    }
+
+    private static LogSlice batch(int offset, String value) {
         var builder = new RecordBatchBuilder(Compression.NONE, 100);
         builder.append(offset, null, value.getBytes(StandardCharsets.UTF_8), List.of());
         var bytes = builder.build();
         RecordBatch.stampBaseOffset(bytes, bytes.position(), offset);
         RecordBatch.stampLeaderEpoch(bytes, bytes.position(), epochAt(offset).value());
         var start = new Offset(offset);
-        try (var writer = new ObjectWriter(start, 100)) {
-            writer.append(LogSlice.ofCopy(bytes, start, start.plus(1)));
-            var object = writer.finish(start.plus(1), List.of()).describe(newKey(ArchiveKey.Kind.RECORDS));
-            store.put(object.key(), new ObjectStore.Body(object.sizeBytes(), writer::open));
-            return object;
-        }
+        return LogSlice.ofCopy(bytes, start, start.plus(1));
     }
 
     String newKey(ArchiveKey.Kind kind) {

@@ -144,7 +144,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         return List.copyOf(keys);
     }
 
-    private Optional<ArchiveHead> read(String key, Offset start, long version) throws IOException {
+    Optional<ArchiveHead> read(String key, Offset start, long version) throws IOException {
         try {
             return StoredHeads.of(key, start, version, source())
                     .filter(head -> head.lastEpoch().isPresent());
@@ -184,8 +184,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         }
 
         long start = offset(found, StartPosition.newBuilder().setEarliest(StartPosition.Earliest.getDefaultInstance()));
-        long end = offset(found, StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()));
-        long last = Math.min(end, found.head().end().value()) - 1;
+        long last = commonEnd(found) - 1;
         try {
             if (!extendsArchive(found)) {
                 return false;
@@ -197,6 +196,12 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         } catch (MalformedBatchException e) {
             throw new DamagedObjectException(found.head().manifestKey().orElseThrow(), String.valueOf(e.getMessage()));
         }
+    }
+
+    /// Returns the end of the offsets that both the log and the head have reached.
+    long commonEnd(Found found) {
+        long end = offset(found, StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()));
+        return Math.min(end, found.head().end().value());
     }
 
     /// The other history sweeps the manifests that it has replaced, so a missing one is no contradiction. Its repairs
@@ -243,7 +248,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
     }
 
     /// Returns nothing if the log begins later, because the other history has deleted the local copy.
-    private Optional<ByteBuffer> localBatch(Found found, long offset) throws MalformedBatchException {
+    Optional<ByteBuffer> localBatch(Found found, long offset) throws MalformedBatchException {
         var request = FetchRequest.newBuilder()
                 .setForm(RecordForm.RECORD_FORM_BATCHES)
                 .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED)

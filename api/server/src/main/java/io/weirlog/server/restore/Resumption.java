@@ -59,6 +59,9 @@ final class Resumption {
             heads = next.withRebuilt(search, heads);
         }
         var taken = request.getTakeNewerHeads() ? search.continuingLogs(heads) : List.<NewerHeads.Found>of();
+        if (request.getTakeNewerHeads() && !request.getValidateOnly()) {
+            taken = new ForkedHeads(search, next.name()).addTo(taken, heads);
+        }
         var response = ResumeArchiveResponse.newBuilder()
                 .setFormerFolder(old.name())
                 .setNeeded(isTaken || !taken.isEmpty() || image.pausesWrites());

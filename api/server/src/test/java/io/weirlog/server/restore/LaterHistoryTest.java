@@ -185,8 +185,8 @@ class LaterHistoryTest extends RivalScene {
         }
     }
 
-    @Test
-    void aLogThatBeginsAfterItsHeadKeepsTheRecoveryOpen() throws Exception {
+    /// Copies the metadata at offset 10, and leaves a log that begins at 30.
+    private void archiveBeyondCopiedMetadata() throws Exception {
         archiveTen("x");
         copy("old/metadata", "metadata");
         try (var old = start("old", A_DAY)) {
@@ -196,6 +196,31 @@ class LaterHistoryTest extends RivalScene {
                     .filter(name -> name.endsWith(".log"))
                     .allMatch(name -> name.endsWith("030.log")));
         }
+    }
+
+    @Test
+    void aLogWithOtherRecordsTakesTheNewerHeadUpToItsStart() throws Exception {
+        archiveBeyondCopiedMetadata();
+        copy("old", "copy");
+        archiveMore(A_DAY);
+        Files.move(folder.resolve("copy/metadata"), folder.resolve("lost"));
+        copy("metadata", "copy/metadata");
+        SoleVoter.make(folder.resolve("copy"), false);
+
+        try (var node = start("copy", A_DAY)) {
+            write(node.client(), "x", 0, 5);
+            awaitStopped(node, "another history");
+
+            assertEquals(1, node.client().backups().resume(true, TIMEOUT).getTakenCount());
+
+            awaitAccepted(() -> node.client().recoveries().end());
+            assertEquals(35, records(node.client(), "x").size());
+        }
+    }
+
+    @Test
+    void aLogThatBeginsAfterItsHeadKeepsTheRecoveryOpen() throws Exception {
+        archiveBeyondCopiedMetadata();
         // The lost history leaves only its uploads, so the folder does not count as taken.
         for (var part : List.of("/checkpoints/", "/owners/")) {
             for (var file : scene.files(part, "")) {

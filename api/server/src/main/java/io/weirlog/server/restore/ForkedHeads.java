@@ -1,0 +1,81 @@
+package io.weirlog.server.restore;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.archive.ArchiveKey;
+import io.weirlog.log.archive.Loss;
+import io.weirlog.log.archive.ManifestPrefix;
+import io.weirlog.record.MalformedBatchException;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Shortens the newer heads whose last records contradict the log. If the other history has deleted the log's front,
+/// only such a head still has the records that both histories share. It blocks.
+///
+/// @param nextFolder gets the new manifests
+record ForkedHeads(NewerHeads search, String nextFolder) {
+    /// Returns the taken heads, and the other ones up to the start of their logs.
+    List<NewerHeads.Found> addTo(List<NewerHeads.Found> taken, List<NewerHeads.Found> all) {
+        var whole = Set.copyOf(taken);
+        var forked = all.stream().filter(found -> !whole.contains(found)).toList();
+        var shortened = ClusterCalls.concurrently(
+                        forked, found -> search.calls().retry(() -> shorten(found)))
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
+        var heads = new LinkedHashMap<TopicPartition, NewerHeads.Found>();
+        taken.forEach(found -> heads.put(found.id(), found));
+        search.continuingLogs(shortened).forEach(found -> heads.put(found.id(), found));
+        return List.copyOf(heads.values());
+    }
+
+    private Optional<NewerHeads.Found> shorten(NewerHeads.Found found) throws IOException {
+        var head = found.head();
+        var known = Math.max(found.own().end().value(), head.start().value());
+        var start = logStart(found, known);
+        if (start == known || start >= head.end().value()) {
+            return Optional.empty();
+        }
+        var topic = search.image().topic(found.id().topicId()).orElseThrow();
+        var path = ArchiveKey.partitionFolder(
+                nextFolder, topic.archive().id(), found.id().partition());
+        var prefix = new ManifestPrefix(
+                search.folder().store(),
+                kind -> new ArchiveKey(
+                                found.keyVersion(), ThreadLocalRandom.current().nextLong(), kind)
+                        .in(path));
+        try {
+            return search.read(prefix.write(head, new Offset(start)), head.start(), head.version())
+                    .map(shorter -> new NewerHeads.Found(
+                            found.id(), found.topic(), found.own(), shorter, found.keyVersion(), Optional.empty()));
+        } catch (IOException e) {
+            if (!Loss.isCause(e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /// Bisects the offsets from `from` on, because a lookup names only the archive's start.
+    private long logStart(NewerHeads.Found found, long from) throws IOException {
+        long low = from;
+        long high = search.commonEnd(found);
+        try {
+            while (low < high) {
+                long middle = low + (high - low) / 2;
+                if (search.localBatch(found, middle).isPresent()) {
+                    high = middle;
+                } else {
+                    low = middle + 1;
+                }
+            }
+            return low;
+        } catch (MalformedBatchException e) {
+            throw new IOException("the leader of topic " + found.topic() + " sent a damaged batch", e);
+        }
+    }
+}
