@@ -89,6 +89,9 @@ final class QueueControls {
                     .filter(one -> one.getTopic().equals(job.getTopic()) && one.getPartition() == job.getPartition())
                     .findFirst()
                     .orElseThrow(() -> ProblemException.invalid("the queue does not read " + where));
+            if (job.getOffset() >= partition.getEndOffset() && partition.hasProblem()) {
+                throw new ProblemException(partition.getProblem()); // The log may be longer than its known end.
+            }
             if (job.getOffset() < 0 || job.getOffset() >= partition.getEndOffset()) {
                 throw ProblemException.invalid("%s has no offset %d: its known end is %d"
                         .formatted(where, job.getOffset(), partition.getEndOffset()));
