@@ -84,6 +84,7 @@ class RollingUpgradeTest {
         // The final read of this topic comes from objects that both versions have uploaded.
         cluster.createTopic(TOPIC, PARTITIONS, Map.of("remote.storage.enable", "true", "local.retention.bytes", "0"));
         cluster.createTopic("payments", PARTITIONS, Map.of());
+        var idleQueue = new IdleQueue(cluster);
         loads.addAll(List.of(
                 new TopicMaker(cluster),
                 new TransactionLoad(cluster),
@@ -115,6 +116,7 @@ class RollingUpgradeTest {
             workload.finish();
             check(workload, readers);
             loads.forEach(SteppedLoad::finish);
+            idleQueue.workOff();
             checkArchive(workload.history().acks());
         }
         cluster.awaitHealth();

@@ -143,6 +143,10 @@ class KeptDataTest {
                 KeptJournal.check(client);
                 KeptAdministration.goOn(client, addresses.getLast());
                 KeptArchive.goOn(client);
+                // Three nodes work the queue off at the release's level.
+                if (count == 1) {
+                    KeptQueue.raiseLevel(client);
+                }
                 KeptQueue.goOn(session, folder);
                 if (count > 1 && !release.isKeptAnew()) {
                     Archives.unpack(release.kept().resolve("nodes-1.zip"), scratch);
