@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /// The remains of a [SimDisaster], from which a [Sequel] starts its clusters.
-record Aftermath(ClusterSim first, SimSite.Copy lost, SimStore store, Random random) {
+///
+/// @param millis the time of the disaster
+record Aftermath(ClusterSim first, long millis, SimSite.Copy lost, SimStore store, Random random) {
     /// No checkpoint expires within a run.
     static final long KEEP_ALL_MILLIS = 3_600_000;
 

@@ -217,7 +217,9 @@ final class ArchiveOracle {
             keys.forEach(key -> check(store.sound.objects().containsKey(key), "A4: %s is missing", key));
             keys.forEach(left::remove);
             var folder = ArchiveKey.partitionFolder(prefix, id.topicId(), id.partition());
-            if (truth.head.isPresent()
+            if (SimQueues.owns(id)) {
+                left.removeIf(key -> key.startsWith(folder)); // Movers may have written since the sweep.
+            } else if (truth.head.isPresent()
                     && left.removeIf(key ->
                             key.startsWith(folder + truth.head.orElseThrow().version() + "-"))) {
                 cluster.world.count("archive: uncommitted upload stays until the next commit");

@@ -4,6 +4,7 @@ import io.weirlog.common.Backoff;
 import io.weirlog.log.cache.CacheConfig;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.archive.UploadConfig;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ record ArchivePlan(
         long keepMillis,
         Sequel sequel) {
     static final long KEEP_MILLIS = 300;
+    private static final List<Sequel> SEQUELS = List.copyOf(EnumSet.complementOf(EnumSet.of(Sequel.QUEUE)));
 
     /// A compacted topic has no retention. The oracle of retention by time needs clocks that agree.
     static ArchivePlan of(Random random, Set<Ingredient> ingredients) {
@@ -54,7 +56,7 @@ record ArchivePlan(
                         : OptionalInt.empty(),
                 switches,
                 KEEP_MILLIS,
-                List.of(Sequel.values()).get(random.nextInt(Sequel.values().length)));
+                ingredients.contains(Workload.QUEUES) ? Sequel.QUEUE : SEQUELS.get(random.nextInt(SEQUELS.size())));
     }
 
     ArchivePlan later(long keep) {

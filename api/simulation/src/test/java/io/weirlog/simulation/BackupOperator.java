@@ -119,20 +119,23 @@ record BackupOperator(SimSite site) {
                 .toList();
     }
 
-    /// Flushes a topic, and checks that the checkpoint has all its acknowledged records.
-    void flush(OwedTopic topic) {
+    /// Returns the time of the checkpoint.
+    Instant flush(String topic) {
         var flushed = site.repeat(
                 "flush",
                 () -> site.call(
                                 BackupServiceGrpc.getFlushArchiveMethod(),
-                                FlushArchiveRequest.newBuilder()
-                                        .setTopic(topic.name)
-                                        .build())
+                                FlushArchiveRequest.newBuilder().setTopic(topic).build())
                         .filter(response -> {
                             site.note(response);
                             return response.getUnflushedCount() == 0;
                         }));
-        var time = ProtoTimes.instant(flushed.getCheckpointTime());
+        return ProtoTimes.instant(flushed.getCheckpointTime());
+    }
+
+    /// Flushes a topic, and checks that the checkpoint has all its acknowledged records.
+    void flush(OwedTopic topic) {
+        var time = flush(topic.name);
         var saved = new CheckpointPort(site.store.ever, site.folder())
                 .at(time)
                 .topic(topic.name)

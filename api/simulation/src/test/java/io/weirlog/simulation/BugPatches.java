@@ -12,6 +12,8 @@ final class BugPatches {
     private static final String LOG_ELECTIONS = "io.weirlog.metadata.controller.LogElections";
     private static final String LATE_REPLICAS = "io.weirlog.metadata.controller.LateReplicas";
     private static final String CHECKED_BATCHES = "io.weirlog.record.CheckedBatches";
+    private static final String RESTORED_TOPICS = "io.weirlog.server.partition.RestoredTopics";
+    private static final String BOOKS = "io.weirlog.coordinator.queue.Books";
     private static final String LEADER_ROLE = "io.weirlog.replication.partition.LeaderRole";
     private static final String FOLLOWER_ROLE = "io.weirlog.replication.partition.FollowerRole";
 
@@ -108,6 +110,11 @@ final class BugPatches {
             case HUNG_REPLICA_REJOINS ->
                 List.of(new Patch.Skip("io.weirlog.server.partition.BrokerMetadataPublisher", "bar"));
             case SLOW_ALIKE_LEAVE -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", true));
+            case LEASED_DURING_RESTORE -> List.of(new Patch.Returns(RESTORED_TOPICS, "isRestoring", false));
+            case DELAYED_JOBS_NOT_RESTORED -> List.of(new Patch.Returns(RESTORED_TOPICS, "isRestorable", false));
+            case COMPACTED_JOBS_UNCOUNTED -> List.of(former(BOOKS, "skip", "hasControls", "isNever"));
+            case SOUGHT_JOBS_UNCOUNTED -> List.of(former(BOOKS, "sought", "hasControls", "isNever"));
+            case PAUSE_IGNORED -> List.of(former("io.weirlog.coordinator.queue.Takes", "serve", "paused", "isNever"));
             // In the roles, in transactions, in the archive, or in the simulated machines and quorum.
             default -> TransactionBugPatches.of(bug);
         };

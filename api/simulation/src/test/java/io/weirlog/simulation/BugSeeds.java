@@ -133,6 +133,10 @@ final class BugSeeds {
                 commitsInAbsence(plan) && plan.has(Operation.BROKER_MOVES) && plan.replicas() < plan.nodes();
             case SHORT_LOG_TRUSTED -> plan.has(Fault.LOST_FOLDER) && needsAll(plan);
             case OLDER_DIRECTORY_TRUSTED -> plan.has(Fault.OLDER_DISK) && needsAll(plan);
+            case LEASED_DURING_RESTORE, DELAYED_JOBS_NOT_RESTORED ->
+                plan.has(Workload.QUEUES) && QueuePlan.isArchived(plan);
+            case COMPACTED_JOBS_UNCOUNTED -> plan.has(Workload.QUEUES) && plan.compacted();
+            case SOUGHT_JOBS_UNCOUNTED, PAUSE_IGNORED -> plan.has(Workload.QUEUES);
             default ->
                 ArchiveBugPatches.of(bug).isEmpty()
                         ? plan.transactions() && mayShowInTransactions(bug, plan)

@@ -42,6 +42,7 @@ public final class ClusterSim {
     final SimGroups groups;
     final SimTransactions transactions;
 
+    final Optional<SimQueues> queues;
     final SimFaults faults;
     final SimLosses losses;
     final SimLeftOutDirectory leftOut;
@@ -84,6 +85,7 @@ public final class ClusterSim {
         this.groups = new SimGroups(this);
         this.transactions = new SimTransactions(this);
 
+        this.queues = plan.has(Workload.QUEUES) ? Optional.of(new SimQueues(this)) : Optional.empty();
         this.faults = new SimFaults(this);
         this.losses = new SimLosses(this);
         this.leftOut = new SimLeftOutDirectory(this);
@@ -184,7 +186,7 @@ public final class ClusterSim {
 
     /// Whether replicas of this partition leave older records to the archive.
     boolean isTiered(TopicPartition id) {
-        return tier.isPresent() && id.topicId().equals(TOPIC);
+        return id.topicId().equals(TOPIC) ? tier.isPresent() : QueuePlan.isArchived(plan) && SimQueues.owns(id);
     }
 
     /// Only the first cluster has a main topic, and oracles that look into its brokers.
@@ -242,8 +244,9 @@ public final class ClusterSim {
     private void start() {
         world.say(plan::toString);
         activities.addAll(List.of(new SimReaders(this), new SimLookups(this), new SimConsumers(this)));
-        activities.addAll(List.of(faults, losses, damage, hangs, rot, new SimRivals(this), new SoundnessCheck(this)));
-        activities.addAll(List.of(new SimAmbushes(this), new SimMoveCrashes(this), leftOut));
+        var strikers = List.of(faults, losses, damage, hangs, rot, new SimRivals(this));
+        activities.addAll(strikers);
+        activities.addAll(List.of(new SoundnessCheck(this), new SimAmbushes(this), new SimMoveCrashes(this), leftOut));
         Stream.of(Operation.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         Stream.of(Workload.values()).filter(plan::has).forEach(each -> activities.add(each.activity.apply(this)));
         activities.add(new SimCommittedReaders(this));
@@ -254,7 +257,13 @@ public final class ClusterSim {
         firstLevel = metadata.latest().featureLevel();
         nodes.forEach(SimNode::start);
         controller.start();
-        activities.forEach(Activity::start);
+        for (var activity : activities) {
+            if (queues.isPresent() && strikers.contains(activity)) {
+                world.after(SimPlan.QUEUE_HEAD_START_MICROS, activity::start);
+            } else {
+                activity.start();
+            }
+        }
         partitionIds.forEach(id -> activities.forEach(activity -> activity.startOn(id)));
     }
 

@@ -17,6 +17,11 @@ import java.util.concurrent.CompletableFuture;
 public final class FormerBehaviour {
     private FormerBehaviour() {}
 
+    /// Serves several bugs of queues.
+    public static boolean isNever(Object subject) {
+        return false;
+    }
+
     /// [io.weirlog.replication.core.Bug#CRASHED_REPLICAS_LEAVE]
     public static boolean hasNoFeature(Object state, Feature feature) {
         return false;

@@ -35,11 +35,23 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
     void accept(ArchivePlan plan) {
         checkFence();
         var stored = StoredHead.read(store.ever, head);
-        var objects = stored.objects();
         if (head.manifestKey().isPresent()) {
             store.needed
                     .vouchedFor(stored.keys())
                     .forEach(key -> check(store.holds(key), "A3, A4: a head names %s, which is not stored", key));
+        }
+        // The workers of a restored queue judge its records.
+        if (!SimQueues.owns(id)) {
+            checkRecords(plan, stored);
+        }
+        truth.head = Optional.of(head);
+        truth.objects = stored.objects();
+        truth.keys = stored.keys();
+    }
+
+    private void checkRecords(ArchivePlan plan, StoredHead stored) {
+        var objects = stored.objects();
+        if (head.manifestKey().isPresent()) {
             readObjects(stored.manifest(), objects);
         }
         if (isBackup()) {
@@ -52,9 +64,6 @@ record HeadCheck(ClusterSim cluster, SimStore store, TopicPartition id, ArchiveT
                     truth.head);
             checkStart(plan, objects);
         }
-        truth.head = Optional.of(head);
-        truth.objects = objects;
-        truth.keys = stored.keys();
     }
 
     /// Promotions rely on the fence by epoch, and sweeps on that by version. A breach rarely does visible harm.

@@ -20,6 +20,7 @@ final class PartitionTruth {
     final AcknowledgedMarkers markers = new AcknowledgedMarkers();
     /// Of the last unclean election: what older leaders say does not count any more.
     int uncleanEpoch = -1;
+    int uncleanElections;
     boolean uncleanTakenOver = true;
     long deletedUpTo;
     /// Of the last leader whose end nobody saw: its log failed, or its broker let the partition go. In the same

@@ -156,6 +156,7 @@ final class ReplicaOracle {
         } else if (!truth.hadUncleanElection()) {
             checkMostComplete(id);
         }
+        truth.uncleanElections++;
         truth.uncleanEpoch = epoch.value();
         truth.uncleanTakenOver = false;
     }

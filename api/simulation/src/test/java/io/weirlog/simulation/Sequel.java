@@ -12,7 +12,9 @@ enum Sequel {
     REPEATED_RESTORE(RestoreSequels::repeatedRestore),
     LOWERED_RETENTION(RestoreSequels::loweredRetention),
     LAGGING_RESULTS(RestoreSequels::laggingResults),
-    SWITCH_OFF(RestoreSequels::switchOff);
+    SWITCH_OFF(RestoreSequels::switchOff),
+    /// The runs with a queue have this one, and no others do.
+    QUEUE(scene -> new QueueSequel(scene).play());
 
     final Consumer<Aftermath> story;
 

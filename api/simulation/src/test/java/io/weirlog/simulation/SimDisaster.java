@@ -33,10 +33,14 @@ final class SimDisaster implements Activity {
         // A restore may fall back on any checkpoint, and a cluster that returns writes more.
         if (checkpoints.newestTime().isPresent()
                 && isArchived(image)
+                && (first.queues.isEmpty()
+                        || first.isCalm()
+                        || checkpoints.images().anyMatch(SimDisaster::hasJobs))
                 && !wouldEndArchive(image)
                 && checkpoints.images().allMatch(SimDisaster::isArchived)) {
             first.world.say(() -> "copy of the cluster and the store for the disaster");
-            aftermath = Optional.of(new Aftermath(first, SimSite.Copy.of(first), store.copy(), random));
+            aftermath = Optional.of(
+                    new Aftermath(first, first.world.nowMillis(), SimSite.Copy.of(first), store.copy(), random));
         } else if (!first.isCalm()) {
             first.world.after(200_000, () -> strike(store));
         }
@@ -48,6 +52,13 @@ final class SimDisaster implements Activity {
                 && TopicConfigs.effective(
                                 image.topic(ClusterSim.TOPIC).orElseThrow().configs())
                         .isSwitchingOff();
+    }
+
+    private static boolean hasJobs(MetadataImage image) {
+        return image.topic(SimQueues.NAME)
+                .flatMap(topic -> topic.archiveHead(0))
+                .filter(head -> head.contents().isPresent())
+                .isPresent();
     }
 
     private static boolean isArchived(MetadataImage image) {

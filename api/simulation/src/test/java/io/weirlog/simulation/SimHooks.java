@@ -3,10 +3,12 @@ package io.weirlog.simulation;
 import io.grpc.ManagedChannel;
 import io.weirlog.common.Backoff;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.QueueLimits;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.archive.ArchiveSweeper;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.transaction.LocalMarkers;
@@ -17,12 +19,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Replaces the calls by which a broker would reach the real network or file system, and taps its markers and sweeps.
+/// It also scales limits that no config sets.
 public final class SimHooks {
     private SimHooks() {}
 
@@ -47,6 +53,24 @@ public final class SimHooks {
     @Replaces(Backoff.class)
     public static long jitteredMillis(Backoff backoff, int failures, RandomGenerator random) {
         return backoff.jitteredMillis(failures, SimProcess.current().random());
+    }
+
+    /// The rounds of `retention.queue` are further apart than the faults of a run last.
+    @Replaces(Scheduler.class)
+    public static ScheduledFuture<?> every(Duration pause, ScheduledExecutorService timer, String name, Runnable task) {
+        return Scheduler.every(name.equals("queue-retention") ? pause.dividedBy(8) : pause, timer, name, task);
+    }
+
+    /// A run has few jobs, so its queue parks them early, and in tiny pages.
+    @Replaces(QueueLimits.class)
+    public static int waitingSlotsMax() {
+        return Math.floorMod(SimHost.running().cluster.world.seed, 3);
+    }
+
+    @Replaces(QueueLimits.class)
+    public static int pageBytesTarget() {
+        SimHost.running().cluster.world.count("queue: page in use");
+        return 3;
     }
 
     @Replaces(ArchiveSweeper.class)

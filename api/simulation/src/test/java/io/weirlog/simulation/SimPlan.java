@@ -38,6 +38,9 @@ record SimPlan(
         Optional<Ambush> ambush,
         Optional<ArchivePlan> archive) {
     static final int PARTITIONS_MAX = 3;
+    /// A queue needs six partitions at once. Most faults begin this much later in its runs, so that they meet a
+    /// backlog.
+    static final long QUEUE_HEAD_START_MICROS = 700_000;
 
     /// The chances for each density of faults. They are computed once, because [BugSeeds] draws many plans.
     private static final List<List<Chance>> CHANCES = IntStream.range(8, 36)
@@ -56,6 +59,7 @@ record SimPlan(
         var pace = isLong ? 3 : 1;
         var nodes = random.nextInt(4) == 0 ? 4 + random.nextInt(2) : 3;
         var rollsBack = !Collections.disjoint(ingredients, Fault.ROLLBACKS);
+        var headStartMicros = ingredients.contains(Workload.QUEUES) ? QUEUE_HEAD_START_MICROS : 0;
         return new SimPlan(
                 ingredients,
                 nodes,
@@ -67,7 +71,7 @@ record SimPlan(
                 100_000L + random.nextInt(pace * 500_000),
                 isLong
                         ? 10_000_000L + random.nextInt(10_000_000)
-                        : (rollsBack ? 5_000_000L : 3_000_000L) + random.nextInt(2_000_000),
+                        : (rollsBack ? 5_000_000L : 3_000_000L + headStartMicros) + random.nextInt(2_000_000),
                 400 + random.nextInt(pace * 500),
                 300 + random.nextInt(pace * 600),
                 200 + random.nextInt(3000),

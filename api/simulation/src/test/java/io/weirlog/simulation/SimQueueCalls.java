@@ -5,20 +5,28 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
+import io.weirlog.coordinator.group.GroupId;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.group.OffsetsTopic;
+import io.weirlog.simulation.JobHistory.Place;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.QueueServiceGrpc;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// The blocking calls of a queue's clients. Each goes to a random broker.
 record SimQueueCalls(ClusterSim cluster, Random random) {
@@ -52,32 +60,72 @@ record SimQueueCalls(ClusterSim cluster, Random random) {
             try {
                 return Optional.of(call.get());
             } catch (StatusRuntimeException e) {
-                ClusterOracle.check(!WRONG.contains(e.getStatus().getCode()), "queue: a valid call ends with %s", e);
+                var code = e.getStatus().getCode();
+                // A broker may not have heard of the new feature level yet.
+                var isEarly = code == Status.Code.UNIMPLEMENTED && cluster.plan.has(Operation.RISING_LEVEL);
+                ClusterOracle.check(!WRONG.contains(code) || isEarly, "queue: a valid call ends with %s", e);
                 pause(300);
             }
         }
         return Optional.empty();
     }
 
-    /// Returns the committed records of a topic's only partition; empty while it fails or has an open transaction.
-    Optional<List<ConsumedRecord>> read(String topic) {
-        var records = new ArrayList<ConsumedRecord>();
+    boolean hasControls() {
+        return cluster.metadata.latest().has(Feature.QUEUE_CONTROLS);
+    }
+
+    /// A creation first asks the groups' coordinator whether a group has the queue's name.
+    boolean canCreate(String queue) {
+        return OffsetsTopic.in(MetadataImage.of(cluster.metadata.latest()))
+                .map(topic -> OffsetsTopic.partitionOf(new GroupId(queue), topic))
+                .filter(cluster::isLeftWithoutReplicas)
+                .isEmpty();
+    }
+
+    int partitions(String topic) {
+        return MetadataImage.of(cluster.metadata.latest())
+                .topic(topic)
+                .orElseThrow()
+                .partitions()
+                .size();
+    }
+
+    Optional<DescribeQueueResponse> describe() {
+        var request = DescribeQueueRequest.newBuilder().setQueue(SimQueues.NAME).build();
+        return attempt(1, () -> queues().describeQueue(request));
+    }
+
+    /// Returns the committed records of a topic in their order; empty while it fails or has an open transaction.
+    Optional<Map<Place, ConsumedRecord>> read(String topic) {
+        var records = new TreeMap<Place, ConsumedRecord>();
+        return IntStream.range(0, partitions(topic)).allMatch(partition -> read(topic, partition, records))
+                ? Optional.of(records)
+                : Optional.empty();
+    }
+
+    private boolean read(String topic, int partition, Map<Place, ConsumedRecord> records) {
         var request = FetchRequest.newBuilder().setIsolation(Isolation.ISOLATION_READ_COMMITTED);
-        var position = request.addPartitionsBuilder().setTopic(topic);
+        var position = request.addPartitionsBuilder().setTopic(topic).setPartition(partition);
         while (true) {
-            var page = attempt(
-                            1,
-                            () -> stub(ConsumerServiceGrpc::newBlockingStub)
-                                    .fetch(request.build())
-                                    .getPartitions(0))
-                    .filter(read -> !read.hasProblem() && read.getLastStableOffset() == read.getHighWatermark());
-            if (page.isEmpty()) {
-                return Optional.empty();
+            var answer =
+                    attempt(1, () -> stub(ConsumerServiceGrpc::newBlockingStub).fetch(request.build()));
+            if (answer.isEmpty()) {
+                return false;
             }
-            records.addAll(page.get().getRecords().getRecordsList());
-            position.setOffset(page.get().getNextOffset());
-            if (position.getOffset() >= page.get().getHighWatermark()) {
-                return Optional.of(records);
+            var page = answer.get().getPartitions(0);
+            var start = Long.parseLong(page.getProblem().getMetadataOrDefault("log_start_offset", "0"));
+            if (start > position.getOffset()) {
+                cluster.world.count("queue: records are deleted");
+                position.setOffset(start);
+            } else if (page.hasProblem() || page.getLastStableOffset() < page.getHighWatermark()) {
+                return false;
+            } else {
+                page.getRecords()
+                        .getRecordsList()
+                        .forEach(record -> records.put(new Place(topic, partition, record.getOffset()), record));
+                if (position.setOffset(page.getNextOffset()).getOffset() >= page.getHighWatermark()) {
+                    return true;
+                }
             }
         }
     }

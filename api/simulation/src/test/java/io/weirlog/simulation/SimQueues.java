@@ -11,17 +11,21 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.v1.CreateQueueRequest;
-import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.QueuePartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Creates a work queue, puts jobs into it now or with a delay, and lets [SimWorker]s work until it is empty.
+/// Creates a work queue, puts jobs into it now or with a delay, and lets [SimWorker]s work until it is empty. A
+/// [SimQueueOperator] intervenes meanwhile.
 final class SimQueues implements Activity {
     /// The queue, and the topic of its jobs.
     static final String NAME = "jobs";
@@ -30,26 +34,33 @@ final class SimQueues implements Activity {
 
     static final int ATTEMPTS_MAX = 3;
     static final int LEASE_MILLIS = 600;
+    private static final long TOPIC_IDS = 17;
     private static final int WORKERS = 3;
+    private static final int FIRST_PUTS = 4;
     private static final int LATE_TAKES_MAX = 60;
 
+    final QueueOracle oracle;
     private final ClusterSim cluster;
     private final Random random;
     private final SimQueueCalls calls;
-    private final boolean ordered;
-    private final QueueOracle oracle;
+    private final QueuePlan plan;
+    private final SimQueueOperator operator;
+    private final Optional<SimMainTopicQueue> second;
     private final List<SimInternalTopic> topics = new ArrayList<>();
     private Optional<String> unfinished = Optional.of("the queue cannot be created");
-    private int auditedJobs;
     private int threads;
     private boolean stopped;
+    private boolean isCreated;
 
     SimQueues(ClusterSim cluster) {
         this.cluster = cluster;
         this.random = cluster.world.random("queues");
         this.calls = new SimQueueCalls(cluster, random);
-        this.ordered = random.nextBoolean();
-        this.oracle = new QueueOracle(cluster, ordered);
+        this.plan = QueuePlan.of(cluster.plan, random);
+        this.oracle = new QueueOracle(cluster, plan);
+        this.operator = new SimQueueOperator(calls, oracle);
+        this.second = Optional.of(new SimMainTopicQueue(calls))
+                .filter(_ -> cluster.plan.unclean() || (cluster.plan.has(Workload.ARCHIVE) && !plan.compacted()));
     }
 
     @Override
@@ -59,27 +70,38 @@ final class SimQueues implements Activity {
 
     @Override
     public void setUp() {
-        // A leader would refuse the timestamps of a broker whose clock has jumped.
-        var kept = Map.of(
-                TopicConfigs.CLEANUP_POLICY,
-                "delete",
-                TopicConfigs.RETENTION_MS,
-                "-1",
-                TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS,
-                Long.toString(Long.MAX_VALUE));
-        add(NAME).create(1, cluster.plan.replicas(), kept);
-        add(OUTCOMES).create(1, cluster.plan.replicas(), kept);
-        add(InternalTopics.QUEUES).create(1, 3, Map.of());
-        add(InternalTopics.DELAYED).create(FewerSteps.COUNT, 3, DelayedTopic.FIXED_CONFIGS);
-        topics.add(cluster.transactions.topic);
-        if (!cluster.plan.transactions()) {
-            cluster.transactions.topic.create(1, 3, Map.of());
-        }
+        topics.add(topic(cluster, NAME));
+        topics.getLast().create(1, cluster.plan.replicas(), plan.jobConfigs());
+        topics.add(topic(cluster, OUTCOMES));
+        topics.getLast().create(1, cluster.plan.replicas(), plan.outcomeConfigs());
+        topics.addAll(createInternalTopics(cluster, 3, 2));
     }
 
-    private SimInternalTopic add(String name) {
-        topics.add(new SimInternalTopic(cluster, name, new TopicId(new UUID(17, topics.size()))));
-        return topics.getLast();
+    /// Brokers would create these with many more partitions.
+    static List<SimInternalTopic> createInternalTopics(ClusterSim cluster, int replicas, int inSyncMin) {
+        var queues = topic(cluster, InternalTopics.QUEUES);
+        var delayed = topic(cluster, InternalTopics.DELAYED);
+        var configs = new HashMap<>(Map.of(TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(inSyncMin)));
+        queues.create(1, replicas, configs);
+        if (!cluster.plan.transactions()) {
+            cluster.transactions.topic.create(1, replicas, configs);
+        }
+        configs.putAll(DelayedTopic.FIXED_CONFIGS);
+        delayed.create(FewerSteps.COUNT, replicas, configs);
+        return List.of(queues, delayed, cluster.transactions.topic);
+    }
+
+    private static SimInternalTopic topic(ClusterSim cluster, String name) {
+        return new SimInternalTopic(cluster, name, idOf(name));
+    }
+
+    private static TopicId idOf(String topic) {
+        return new TopicId(new UUID(TOPIC_IDS, topic.hashCode()));
+    }
+
+    /// Whether the partition has jobs or their outcomes.
+    static boolean owns(TopicPartition id) {
+        return id.topicId().equals(idOf(NAME)) || id.topicId().equals(idOf(OUTCOMES));
     }
 
     @Override
@@ -89,25 +111,32 @@ final class SimQueues implements Activity {
 
     @Override
     public void start() {
+        second.ifPresent(queue -> cluster.clients.spawn(() -> queue.workWhile(this::goesOn)));
         spawn(() -> {
-            create();
+            var request = creation();
+            while (goesOn() && !isCreated) {
+                isCreated = calls.attempt(1, () -> calls.queues().createQueue(request))
+                        .isPresent();
+            }
             unfinished = Optional.of("a put gets no answer");
             for (var i = 0; i < WORKERS; i++) {
-                var worker = new SimWorker(cluster, calls, oracle);
+                var worker = new SimWorker(cluster, calls, oracle, () -> stopped);
                 spawn(() -> {
                     while (goesOn()) {
                         worker.work();
                     }
                 });
             }
+            IntStream.range(0, FIRST_PUTS).forEach(_ -> spawn(this::put));
             while (!stopped) {
                 spawn(this::put);
-                calls.pause(cluster.isCalm() || cluster.plan.isLong() ? 1_000 : 400);
+                spawn(operator::visit);
+                calls.pause(cluster.isCalm() || cluster.plan.isLong() ? 1_000 : 600);
             }
             cluster.clients.awaitNanos(() -> threads <= 1 + WORKERS, Long.MAX_VALUE);
             while (goesOn()) {
-                calls.pause(1_000);
-                unfinished = audit();
+                calls.pause(500);
+                unfinished = audit().or(() -> second.flatMap(SimMainTopicQueue::unrest));
             }
         });
     }
@@ -125,27 +154,25 @@ final class SimQueues implements Activity {
     }
 
     private boolean isLeftWithoutReplicas() {
-        return partitions().anyMatch(cluster::isLeftWithoutReplicas);
+        return partitions().anyMatch(cluster::isLeftWithoutReplicas) || !(isCreated || calls.canCreate(NAME));
     }
 
-    private void create() {
+    CreateQueueRequest creation() {
         var request = CreateQueueRequest.newBuilder().setQueue(NAME).setRequestId(calls.newRequestId());
         request.getSettingsBuilder()
                 .setLease(Durations.fromMillis(LEASE_MILLIS))
                 .setMaxAttempts(ATTEMPTS_MAX)
                 .setBackoff(Durations.fromMillis(50))
-                .setMaxOpenJobs(random.nextInt(4) == 0 ? 4 : 1_000)
-                .setOrderByKey(ordered)
+                .setMaxOpenJobs(plan.openMax())
+                .setOrderByKey(plan.ordered())
                 .setDeadTopic(OUTCOMES);
-        while (goesOn()
-                && calls.attempt(1, () -> calls.queues().createQueue(request.build()))
-                        .isEmpty()) {}
+        return request.build();
     }
 
     /// Only a request with an id is repeated, so no job may arrive twice.
     private void put() {
         var request = PutRequest.newBuilder().setTopic(NAME);
-        var delayMillis = random.nextBoolean() ? 1 + random.nextInt(2_500) : 0;
+        var delayMillis = random.nextInt(3) == 0 ? 1 + random.nextInt(2_500) : 0;
         var dueMillis = cluster.clients.wallMillis() + delayMillis;
         // A broker whose clock is days ahead would add a delay to its own time.
         if (delayMillis > 0 && (cluster.plan.has(Fault.CLOCK_STEP) || random.nextBoolean())) {
@@ -156,16 +183,16 @@ final class SimQueues implements Activity {
         if (random.nextBoolean()) {
             request.setRequestId(calls.newRequestId());
         }
-        var jobs = Stream.generate(() -> oracle.newJob(dueMillis))
-                .limit(1 + random.nextInt(3))
+        var jobs = Stream.generate(() -> oracle.newJob(dueMillis, random.nextInt(4) > 0))
+                .limit(1 + random.nextInt(4))
                 .toList();
         jobs.forEach(job -> request.addRecordsBuilder()
-                .setKey(ByteString.copyFromUtf8("key " + random.nextInt(4)))
-                .setValue(job));
+                .setKey(ByteString.copyFromUtf8(job.sharesKey ? "key " + random.nextInt(plan.keys()) : job.name))
+                .setValue(ByteString.copyFromUtf8(job.name)));
         calls.attempt(request.hasRequestId() ? 4 : 1, () -> calls.queues().put(request.build()))
                 .ifPresent(_ -> {
                     cluster.world.count(delayMillis > 0 ? "queue: put with a delay" : "queue: put");
-                    jobs.forEach(oracle::acknowledged);
+                    jobs.forEach(job -> oracle.acknowledged(job, delayMillis > 0));
                 });
     }
 
@@ -182,15 +209,26 @@ final class SimQueues implements Activity {
 
     /// Returns why the queue is not empty yet.
     private Optional<String> audit() {
-        var request = DescribeQueueRequest.newBuilder().setQueue(NAME).build();
-        var figures = calls.attempt(
-                1, () -> calls.queues().describeQueue(request).getSummary().getFigures());
+        var queue = calls.describe().orElseGet(DescribeQueueResponse::getDefaultInstance);
+        var figures = queue.getSummary().getFigures();
+        operator.unblock(queue.getSummary());
+        if (!QueueAudit.isEmpty(figures)) {
+            return Optional.of("the queue has " + QueueAudit.text(queue));
+        }
         var jobs = calls.read(NAME);
         var outcomes = calls.read(OUTCOMES);
-        jobs.ifPresent(read -> auditedJobs = read.size());
-        return figures.isEmpty() || jobs.isEmpty() || outcomes.isEmpty()
-                ? Optional.of("the queue or its topics cannot be read to their end")
-                : oracle.audit(figures.get(), jobs.get(), outcomes.get());
+        if (jobs.isEmpty() || outcomes.isEmpty()) {
+            return Optional.of("the queue's topics cannot be read to their end");
+        }
+        var offsets = queue.getPartitionsList().stream()
+                .filter(one -> !one.getOfDeadTopic())
+                .mapToLong(QueuePartition::getEndOffset)
+                .sum();
+        figures.getGoneBy()
+                .getAllFields()
+                .keySet()
+                .forEach(cause -> cluster.world.count("queue: gone by " + cause.getName()));
+        return new QueueAudit(oracle, figures).objection(jobs.get(), outcomes.get(), offsets);
     }
 
     @Override
@@ -213,12 +251,11 @@ final class SimQueues implements Activity {
         if (isLeftWithoutReplicas()) {
             cluster.world.count("queue: left without replicas");
         } else {
-            int known = auditedJobs;
             var left = audit();
             // The count of delayed jobs can miss one that moves between two steps. If its put got no answer either, it
-            // arrives after the workers have ended. The audit has checked that such a job is new.
-            var worker = new SimWorker(cluster, calls, oracle);
-            for (int takes = 0; auditedJobs > known && left.isPresent() && takes < LATE_TAKES_MAX; takes++) {
+            // arrives after the workers have ended. The oracle checks that such a job is new.
+            var worker = new SimWorker(cluster, calls, oracle, () -> true);
+            for (int takes = 0; left.isPresent() && takes < LATE_TAKES_MAX; takes++) {
                 worker.work();
                 left = audit();
             }

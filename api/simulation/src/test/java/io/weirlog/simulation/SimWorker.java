@@ -17,12 +17,16 @@ import io.weirlog.v1.WorkUpdate;
 import io.weirlog.v1.WriteRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// A worker of [SimQueues]. It finishes, fails, releases or abandons its jobs, some of them after their lease has
 /// ended.
-record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle) {
+///
+/// @param hurries whether it spares the run all waits
+record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, BooleanSupplier hurries) {
     private static final int TRIES_MAX = 3;
+    private static final long HOUR_MILLIS = 3_600_000;
 
     /// Takes a few jobs and handles them.
     void work() {
@@ -45,7 +49,7 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle) {
     /// @param settle returns whether the settlement was confirmed
     private void handle(Delivery delivery, Predicate<Settlement> settle) {
         calls.pause(!cluster.isCalm() && calls.random().nextInt(12) == 0 ? 2 * SimQueues.LEASE_MILLIS : 20);
-        switch (calls.random().nextInt(12)) {
+        switch (calls.random().nextInt(hurries.getAsBoolean() ? 1 : 0, 12)) {
             case 0 -> cluster.world.count("queue: job abandoned");
             case 1 -> report(delivery, JobOutcome.JOB_OUTCOME_BURY, settle);
             case 2 -> report(delivery, JobOutcome.JOB_OUTCOME_RELEASE, settle);
@@ -56,12 +60,18 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle) {
     }
 
     private void report(Delivery delivery, JobOutcome outcome, Predicate<Settlement> settle) {
+        var settlement =
+                Settlement.newBuilder().setReceipt(delivery.job().getReceipt()).setOutcome(outcome);
+        if (outcome == JobOutcome.JOB_OUTCOME_RETRY
+                && !hurries.getAsBoolean()
+                && calls.random().nextInt(3) == 0) {
+            var waitsLong = oracle.plan.waitsLong() && calls.hasControls();
+            settlement.setDuration(Durations.fromMillis(
+                    waitsLong ? HOUR_MILLIS : calls.random().nextInt(1_500)));
+        }
         oracle.settling(delivery, outcome);
-        if (settle.test(Settlement.newBuilder()
-                .setReceipt(delivery.job().getReceipt())
-                .setOutcome(outcome)
-                .build())) {
-            oracle.settled(delivery, outcome);
+        if (settle.test(settlement.build())) {
+            oracle.settled(delivery, settlement.build());
         }
     }
 

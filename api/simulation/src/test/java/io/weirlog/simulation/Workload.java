@@ -11,7 +11,7 @@ enum Workload implements Ingredient {
     SERVICE_CLIENTS(SimServiceClients::new),
     COMPACTION(SimCompaction::new),
     TRANSACTIONS(cluster -> cluster.transactions),
-    QUEUES(SimQueues::new),
+    QUEUES(cluster -> cluster.queues.orElseThrow()),
     ARCHIVE(cluster -> cluster.archive.orElseThrow());
 
     final Function<ClusterSim, Activity> activity;

@@ -208,5 +208,15 @@ public enum Bug {
     /// An archive is switched off although the disks lack its records.
     SWITCHED_OFF_BEFORE_DOWNLOAD,
     /// A7: the records that a lost history has archived count as deleted.
-    LOST_HEADS_OUT_OF_RANGE
+    LOST_HEADS_OUT_OF_RANGE,
+    /// Q2: a queue reads a restored topic before its position is back, and repeats finished jobs.
+    LEASED_DURING_RESTORE,
+    /// Q7: the delayed jobs of a deleted topic are dropped, although the topic can be restored.
+    DELAYED_JOBS_NOT_RESTORED,
+    /// Q3: no figure shows the jobs that compaction removes ahead of the queue.
+    COMPACTED_JOBS_UNCOUNTED,
+    /// Q3: no figure shows the jobs that a seek drops.
+    SOUGHT_JOBS_UNCOUNTED,
+    /// A paused queue leases jobs.
+    PAUSE_IGNORED
 }

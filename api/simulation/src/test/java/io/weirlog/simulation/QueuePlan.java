@@ -1,0 +1,90 @@
+package io.weirlog.simulation;
+
+import io.weirlog.metadata.core.TopicConfigs;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+
+/// The queue of a run. Its topic follows the run's other ingredients: it is compacted, archived, grown or cut like the
+/// main topic.
+///
+/// @param keys the number of keys that most jobs share
+/// @param retains whether the topic has `retention.queue`
+/// @param deletes whether the operator deletes records of the topic
+/// @param waitsLong whether some retries wait until the operator ends their wait
+/// @param controlled whether the run has feature level 4 from its start
+record QueuePlan(
+        boolean ordered,
+        int keys,
+        int openMax,
+        boolean compacted,
+        boolean archived,
+        boolean retains,
+        boolean deletes,
+        boolean waitsLong,
+        boolean controlled,
+        Repetition repetition) {
+
+    /// The way in which the operator lets jobs run again. A run has one, so that each repetition has a known cause.
+    enum Repetition {
+        KICK,
+        REDRIVE,
+        SEEK
+    }
+
+    static QueuePlan of(SimPlan plan, Random random) {
+        var archived = isArchived(plan);
+        // The operator would have to repeat the deletions of a lost history.
+        var mayDelete = !(archived && plan.rollsBack());
+        var retains = mayDelete && random.nextInt(plan.compacted() ? 2 : 4) == 0;
+        var seeks = random.nextInt(5) == 0;
+        var deletes = mayDelete && !seeks && plan.has(Operation.RECORD_DELETIONS);
+        // Only the whole topic tells the oracle how often a job was appended again.
+        var redrives = !retains && !deletes && !plan.compacted() && random.nextBoolean();
+        var forLetters = redrives ? Repetition.REDRIVE : Repetition.KICK;
+        return new QueuePlan(
+                random.nextBoolean(),
+                random.nextBoolean() ? 1 : 4,
+                random.nextInt(4) == 0 ? 4 : 1_000,
+                plan.compacted(),
+                archived,
+                retains,
+                deletes,
+                random.nextInt(3) == 0,
+                !plan.has(Operation.RISING_LEVEL),
+                seeks ? Repetition.SEEK : forLetters);
+    }
+
+    static boolean isArchived(SimPlan plan) {
+        return plan.has(Workload.ARCHIVE) && plan.has(Operation.CLUSTER_RESTORE);
+    }
+
+    boolean compactsUnfinished() {
+        return compacted && !(retains && controlled);
+    }
+
+    Map<String, String> outcomeConfigs() {
+        var configs = new HashMap<String, String>();
+        configs.put(TopicConfigs.CLEANUP_POLICY, "delete");
+        configs.put(TopicConfigs.RETENTION_MS, "-1");
+        // A leader would refuse the timestamps of a broker whose clock has jumped.
+        configs.put(TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS, Long.toString(Long.MAX_VALUE));
+        configs.put(TopicConfigs.REMOTE_STORAGE_ENABLE, Boolean.toString(archived));
+        return configs;
+    }
+
+    Map<String, String> jobConfigs() {
+        var configs = outcomeConfigs();
+        // A full index closes a segment after a few puts.
+        configs.put(TopicConfigs.SEGMENT_INDEX_BYTES, "64");
+        configs.put(TopicConfigs.INDEX_INTERVAL_BYTES, "100");
+        if (compacted) {
+            configs.put(TopicConfigs.CLEANUP_POLICY, "compact");
+            configs.put(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO, "0.1");
+        }
+        if (retains) {
+            configs.put(TopicConfigs.RETENTION_QUEUE, SimQueues.NAME);
+        }
+        return configs;
+    }
+}
