@@ -37,6 +37,7 @@ final class HeldJobs implements AutoCloseable {
 
     private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(true);
     private long dueNanos;
+    private long lastHeldNanos;
     private boolean extending;
     private boolean hasDelivered;
 
@@ -64,6 +65,11 @@ final class HeldJobs implements AutoCloseable {
     /// Returns how many more jobs the worker may get.
     int room() {
         return hasSuspect() ? 0 : Math.max(0, QueueLimits.JOBS_MAX - holds.size());
+    }
+
+    /// Returns how long the worker held the job that it settled last.
+    long lastHeldNanos() {
+        return lastHeldNanos;
     }
 
     boolean hasSuspect() {
@@ -100,6 +106,12 @@ final class HeldJobs implements AutoCloseable {
 
     /// Forgets the settled jobs, and takes over those that the worker has extended.
     void settled(Receipts receipts, List<Settlement.Outcome> outcomes) {
+        var last = outcomes.isEmpty() || receipts.settlements().getLast().verdict() instanceof Verdict.Extend
+                ? null
+                : holds.get(receipts.source(outcomes.size() - 1));
+        if (last != null) {
+            lastHeldNanos = System.nanoTime() - last.sinceNanos();
+        }
         for (int i = 0; i < outcomes.size(); i++) {
             var job = receipts.source(i);
             if (!(receipts.settlements().get(i).verdict() instanceof Verdict.Extend)) {

@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// At most one take, one read and one separate round of settlements are in flight; later updates gather meanwhile. If
 /// no take is in flight, the settlements travel with the next one. That take does not wait, because it would delay
-/// their
-/// confirmation. [SuspectTurns] describes how a suspect gets the worker to itself.
+/// their confirmation. [SuspectTurns] describes how a suspect gets the worker to itself.
 final class WorkSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkSession.class);
     private static final long WAIT_MILLIS = 30_000;
@@ -124,6 +123,10 @@ final class WorkSession implements AutoCloseable {
         return updates.isIdle() && !isTaking() && reading == null;
     }
 
+    private boolean workerIsIdle() {
+        return held.isEmpty() && reading == null;
+    }
+
     private boolean isTaking() {
         return taking != null || !leased.isEmpty() || !abandoned.isDone();
     }
@@ -160,17 +163,19 @@ final class WorkSession implements AutoCloseable {
 
     /// The extensions of [HeldJobs] wake the stream while the suspect waits.
     private void advanceSuspect() {
+        var suspect = new SuspectTurns.Suspect(
+                leased.getFirst().partition(), leased.getFirst().start());
         if (held.hasReserved() && held.isEmpty() && updates.isIdle()) {
             turns.drained(System.nanoTime(), credit > 1);
             read();
-        } else if (turns.givesUp(System.nanoTime()) || !held.hasReserved()) {
+        } else if (turns.givesUp(suspect, System.nanoTime(), held.lastHeldNanos()) || !held.hasReserved()) {
             abandonAll();
         }
     }
 
     private void take(int jobsMax, Optional<WorkUpdates.Round> round) {
-        var othersFirst = turns.beginTake(System.nanoTime());
-        long othersWaitMillis = held.isEmpty() && reading == null ? 0 : OTHERS_WAIT_MILLIS;
+        var othersFirst = turns.beginTake(System.nanoTime(), workerIsIdle());
+        long othersWaitMillis = workerIsIdle() ? 0 : OTHERS_WAIT_MILLIS;
         long waitMillis = othersFirst ? othersWaitMillis : WAIT_MILLIS;
         var wish = JobDelivery.wish(
                 jobsMax, reads.bytesMax(), round.isPresent() ? 0 : waitMillis, OptionalLong.of(held.leaseMillis()));
@@ -197,11 +202,11 @@ final class WorkSession implements AutoCloseable {
         leased = ranges;
         if (ranges.isEmpty()) {
             stream.endTurn();
-            if (held.isEmpty() && reading == null) {
+            if (workerIsIdle()) {
                 turns.idle();
             }
         } else if (ranges.getFirst().suspect()) {
-            turns.leased(System.nanoTime());
+            turns.leased(System.nanoTime(), workerIsIdle());
             held.reserve(ranges.getFirst());
         }
     }
