@@ -1,12 +1,19 @@
 package io.weirlog.server.delay;
 
+import io.weirlog.coordinator.delay.StepLog;
 import io.weirlog.coordinator.delay.StepMover;
 import io.weirlog.coordinator.delay.Tally;
+import io.weirlog.internal.v1.ObserveBrokerResponse;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.Leadership;
+import io.weirlog.server.partition.RestoredTopics;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -14,15 +21,56 @@ import java.util.stream.Collectors;
 public final class DelayedCounts {
     private final Map<Leadership, Step> steps = new ConcurrentHashMap<>();
 
-    private record Step(List<Tally.Count> counts, long droppedRecords, boolean complete) {}
+    private final Supplier<MetadataImage> images;
 
-    public void report(Leadership step, StepMover mover) {
-        steps.put(step, new Step(mover.counts(), mover.checkpoint().droppedRecords(), mover.hasCountedBacklog()));
+    private record Step(
+            List<Tally.Count> counts,
+            StepLog.Checkpoint checkpoint,
+            boolean complete,
+            long countedOffset,
+            StepLog log) {
+        boolean coversItsLog() {
+            try {
+                return countedOffset >= log.endOffset();
+            } catch (UncheckedIOException notLeading) {
+                return false;
+            }
+        }
     }
 
-    /// Returns false while a mover is reading its backlog, or cannot read it.
-    public boolean isComplete() {
-        return steps.values().stream().allMatch(Step::complete);
+    public DelayedCounts(Supplier<MetadataImage> images) {
+        this.images = images;
+    }
+
+    public void report(Leadership step, StepMover mover, StepLog log) {
+        steps.put(
+                step,
+                new Step(mover.counts(), mover.checkpoint(), mover.hasCountedBacklog(), mover.countedOffset(), log));
+    }
+
+    /// Adds this broker's share of a [DelayedCensus].
+    public void describe(ObserveBrokerResponse.Builder response) {
+        var image = images.get();
+        var reports = List.copyOf(steps.values());
+        var jobs = new HashMap<String, Long>();
+        var gone = new HashMap<String, Long>();
+        for (var step : reports) {
+            step.checkpoint().drops().forEach(drop -> gone.merge(drop.topic(), drop.records(), Long::sum));
+            for (var count : step.counts()) {
+                image.topic(count.topicId())
+                        .or(() -> RestoredTopics.successor(image, count.topicId(), count.topic()))
+                        .ifPresentOrElse(
+                                topic -> jobs.merge(topic.id().value().toString(), count.records(), Long::sum),
+                                () -> gone.merge(count.topic(), count.records(), Long::sum));
+            }
+        }
+        response.putAllDelayedJobs(jobs)
+                .putAllDelayedJobsGone(gone)
+                .setDelayedJobsIncomplete(!reports.stream().allMatch(Step::complete));
+        if (reports.stream().allMatch(Step::coversItsLog)) {
+            response.setDelayedLogEnds(
+                    reports.stream().mapToLong(Step::countedOffset).sum());
+        }
     }
 
     public void remove(Leadership step) {
@@ -36,15 +84,20 @@ public final class DelayedCounts {
                 .collect(Collectors.groupingBy(key, Collectors.summingLong(figure)));
     }
 
+    /// Leaves out the records that wait for the restore of a deleted topic, because that may never be wanted.
     long overdueRecords() {
+        var image = images.get();
         return steps.values().stream()
                 .flatMap(step -> step.counts().stream())
+                .filter(count -> image.topic(count.topicId()).isPresent())
                 .mapToLong(Tally.Count::overdueRecords)
                 .sum();
     }
 
     /// Returns how many records these steps have ever dropped, under any leader.
     long droppedRecords() {
-        return steps.values().stream().mapToLong(Step::droppedRecords).sum();
+        return steps.values().stream()
+                .mapToLong(step -> step.checkpoint().droppedRecords())
+                .sum();
     }
 }

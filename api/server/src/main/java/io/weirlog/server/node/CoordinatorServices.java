@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// Wires groups, queues, their share in transactions, and the movers of delayed jobs and dead letters.
 final class CoordinatorServices implements BrokerPart {
-    final DelayedCounts delayed = new DelayedCounts();
+    final DelayedCounts delayed;
     final GroupServices groups;
     final QueueServices queues;
     final TransactionApi transactionApi;
@@ -30,6 +30,7 @@ final class CoordinatorServices implements BrokerPart {
     CoordinatorServices(BrokerContext broker, DataServices data) {
         this.data = data;
         var topics = broker.topics;
+        delayed = new DelayedCounts(topics::image);
         var metadata = broker.metadata.requests();
         var open = data.transactions.open();
         groups = broker.resources.opened(new GroupServices(

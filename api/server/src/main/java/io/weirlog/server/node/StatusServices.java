@@ -88,7 +88,7 @@ final class StatusServices implements BrokerPart {
                 new HealObstacles(
                         new BalanceCalls(broker.identity, broker.fanOut), metadata.liveConfig(), broker.executor));
         var queues = coordinators.queues.api(
-                new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedJobs));
+                new QueueApi.Delays(coordinators.movers.puts()::put, observations::delayedCensus));
         var ports = OpenPorts.notices(broker.config);
         var cluster = new ClusterApi(
                 broker.facts,

@@ -14,7 +14,10 @@ import io.weirlog.internal.v1.ScrubReplicasRequest;
 import io.weirlog.internal.v1.VerifyArchiveRequest;
 import io.weirlog.internal.v1.VerifyArchiveResponse;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
@@ -25,12 +28,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Collects current measurements from the unfenced brokers.
 public final class BrokerObservations {
@@ -39,9 +43,10 @@ public final class BrokerObservations {
     private final NodeIdentity identity;
     private final LocalObservations own;
     private final BrokerFanOut fanOut;
-    private final Map<Observed, Asked> latest = new ConcurrentHashMap<>();
+    private final Map<Observed, Asked<BrokerFanOut.Answers<ObserveBrokerResponse>>> latest = new ConcurrentHashMap<>();
+    private @Nullable Asked<Optional<DelayedCensus>> census;
 
-    private record Asked(long atNanos, CompletableFuture<BrokerFanOut.Answers<ObserveBrokerResponse>> answers) {
+    private record Asked<T>(long atNanos, CompletableFuture<T> answers) {
         /// Whether a new caller can reuse these responses.
         boolean isFresh() {
             return !answers.isDone() || System.nanoTime() - atNanos < FRESH_NANOS;
@@ -80,31 +85,33 @@ public final class BrokerObservations {
                         request.toBuilder().setCaller(identity.callerTo(broker)).build()));
     }
 
-    /// Counts the delayed records of these topics in the whole cluster. Empty if a broker does not answer in time,
-    /// or has not counted its records yet.
-    public CompletableFuture<OptionalLong> delayedJobs(MetadataImage image, Collection<TopicId> topics) {
+    /// Counts the delayed records of the whole cluster, at most once a second. The result is empty if a broker does not
+    /// answer in time, or has not counted its records yet.
+    public synchronized CompletableFuture<Optional<DelayedCensus>> delayedCensus(MetadataImage image) {
         var steps = DelayedTopic.TOPIC.in(image);
         if (steps.isEmpty()) {
-            return CompletableFuture.completedFuture(OptionalLong.of(0));
+            return CompletableFuture.completedFuture(Optional.of(DelayedCensus.NONE));
         }
-        return askAll(image, Observed.OBSERVED_DELAYED_JOBS)
-                .thenApply(answers -> steps.get().partitions().stream()
-                                .allMatch(step -> step.leader()
-                                        .map(leader -> answers.given().get(leader))
-                                        .filter(answer -> !answer.getDelayedJobsIncomplete())
-                                        .isPresent())
-                        ? OptionalLong.of(topics.stream()
-                                .mapToLong(topic -> delayedJobs(answers.given().values(), topic))
-                                .sum())
-                        : OptionalLong.empty())
-                .completeOnTimeout(OptionalLong.empty(), FRESH_NANOS, TimeUnit.NANOSECONDS);
+        if (census == null || !census.isFresh()) {
+            census = new Asked<>(
+                    System.nanoTime(),
+                    CompletableFuture.supplyAsync(
+                            () -> DelayedCensus.take(() -> askLeaders(image, steps.get())),
+                            Thread::startVirtualThread));
+        }
+        return census.answers.copy().completeOnTimeout(Optional.empty(), FRESH_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    private static long delayedJobs(Collection<ObserveBrokerResponse> answers, TopicId topic) {
-        var key = topic.value().toString();
-        return answers.stream()
-                .mapToLong(answer -> answer.getDelayedJobsOrDefault(key, 0))
-                .sum();
+    private List<ObserveBrokerResponse> askLeaders(MetadataImage image, TopicImage steps) {
+        var leaders = steps.partitions().stream().map(PartitionImage::leader).collect(Collectors.toSet());
+        var complete = ask(image, Observed.OBSERVED_DELAYED_JOBS, broker -> leaders.contains(Optional.of(broker)))
+                .join()
+                .given()
+                .values()
+                .stream()
+                .filter(answer -> !answer.getDelayedJobsIncomplete())
+                .toList();
+        return complete.size() == leaders.size() ? complete : List.of();
     }
 
     /// Starts a scrub at each broker that does not know its id yet, and collects the progress.
@@ -163,7 +170,7 @@ public final class BrokerObservations {
                 observed,
                 (_, known) -> known != null && known.isFresh()
                         ? known
-                        : new Asked(System.nanoTime(), ask(image, observed, _ -> true)));
+                        : new Asked<>(System.nanoTime(), ask(image, observed, _ -> true)));
         return asked.answers.copy();
     }
 }

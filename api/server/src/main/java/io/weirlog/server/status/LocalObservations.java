@@ -73,10 +73,7 @@ public final class LocalObservations {
             case OBSERVED_GROUP_LAGS -> response.setGroupLags(history.groupLags());
             case OBSERVED_STORED_BYTES -> response.mergeFrom(quotas.storedBytes());
             case OBSERVED_USER_CONNECTIONS -> response.mergeFrom(quotas.connections());
-            case OBSERVED_DELAYED_JOBS ->
-                response.setDelayedJobsIncomplete(!delayed.isComplete())
-                        .putAllDelayedJobs(
-                                delayed.sum(count -> count.topicId().value().toString(), count -> count.records()));
+            case OBSERVED_DELAYED_JOBS -> delayed.describe(response);
             case OBSERVED_LOAD -> response.setLoad(load.report(false));
             case OBSERVED_LOAD_DETAILS -> response.setLoad(load.report(true));
             case OBSERVED_UNSPECIFIED, UNRECOGNIZED -> {}

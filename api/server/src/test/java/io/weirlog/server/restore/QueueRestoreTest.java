@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -84,11 +85,22 @@ class QueueRestoreTest {
                 client.admin().deleteTopic(queue.name());
             }
             for (var queue : queues) {
+                await(() -> queue.figures().getDelayedGone() == 1);
                 RestoreScene.restore(client, RestoreOptions.deletedTopic(queue.name()));
             }
             for (var queue : queues) {
                 assertEquals("later", TestQueue.value(queue.takeOne()));
+                await(() -> queue.figures().getDelayedGone() == 0);
             }
+
+            node.create("plain", 1);
+            var plain = new TestQueue(node.channel, "plain").create(TestQueue.settings());
+            client.queues().put(List.of(ProducerRecord.of("plain", "lost")), Duration.ofSeconds(8));
+            client.admin().deleteTopic("plain");
+            // This job follows the other one through the same step, so that has been dropped when it arrives.
+            client.queues().put(List.of(ProducerRecord.of("tiered", "next")), Duration.ofSeconds(8));
+            new TestQueue(node.channel, "tiered").takeOne();
+            await(() -> plain.figures().getDelayedGone() == 1);
         }
     }
 

@@ -67,7 +67,7 @@ final class StepRunner implements Runnable {
     @Override
     public void run() {
         try {
-            shared.counts().report(step, mover);
+            shared.counts().report(step, mover, log);
             int failures = 0;
             while (!isStopped()) {
                 try {
@@ -101,7 +101,7 @@ final class StepRunner implements Runnable {
             }
         } finally {
             shared.turns().release();
-            shared.counts().report(step, mover);
+            shared.counts().report(step, mover, log);
         }
         deleteMoved();
         if (action instanceof StepMover.Action.Wait(var offset, var millis) && offset >= log.stableOffset()) {

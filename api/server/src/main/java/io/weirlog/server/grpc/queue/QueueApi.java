@@ -4,10 +4,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
-import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.delay.DelayedCensus;
 import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueueProblems;
@@ -35,12 +34,10 @@ import io.weirlog.v1.WorkResponse;
 import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
-import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -57,7 +54,7 @@ public final class QueueApi {
     /// @param count returns empty if a broker does not answer
     public record Delays(
             Function<PutRequest, CompletableFuture<PutResponse>> put,
-            BiFunction<MetadataImage, Collection<TopicId>, CompletableFuture<OptionalLong>> count) {}
+            Function<MetadataImage, CompletableFuture<Optional<DelayedCensus>>> count) {}
 
     QueueApi(RoutedQueues queues, WorkerCalls workers, Delays delays) {
         this.topics = workers.topics();
@@ -137,22 +134,14 @@ public final class QueueApi {
     /// Leaves out the topics that the caller of the current call may not describe.
     public CompletableFuture<DescribeQueueResponse> describeQueue(DescribeQueueRequest request) {
         var rights = CallRights.current();
-        return queues.measure(request.getQueue())
-                .thenApply(queue -> QueueResponses.visible(queue, rights))
-                .thenCompose(this::withDelayed);
-    }
-
-    private CompletableFuture<DescribeQueueResponse> withDelayed(DescribeQueueResponse queue) {
         var image = topics.image();
-        var ids = queue.getSummary().getTopicsList().stream()
-                .flatMap(one -> image.topic(one.getTopic()).stream())
-                .map(TopicImage::id)
-                .toList();
-        return delays.count().apply(image, ids).thenApply(delayed -> {
-            var response = queue.toBuilder();
-            delayed.ifPresent(response.getSummaryBuilder().getFiguresBuilder()::setDelayed);
-            return response.build();
-        });
+        // Delayed jobs are counted first, so that one that enters its topic meanwhile is not missed.
+        return delays.count()
+                .apply(image)
+                .thenCompose(delayed -> queues.measure(request.getQueue())
+                        .thenApply(queue -> QueueResponses.visible(queue, rights))
+                        .thenApply(queue -> delayed.map(census -> census.addTo(queue, image))
+                                .orElse(queue)));
     }
 
     /// Leaves out the queues and topics that the caller of the current call may not describe.
