@@ -12,8 +12,7 @@ public sealed interface Target {
 
     record Unavailable() implements Target {}
 
-    /// @param countsByTopic whether checkpoints may store the dropped records of each topic, which needs feature level
-    /// 4
+    /// @param countsByTopic whether the feature level lets checkpoints store the dropped records of each topic
     record Deleted(boolean countsByTopic) implements Target {}
 
     /// The topic was deleted, and a restored one has replaced it.

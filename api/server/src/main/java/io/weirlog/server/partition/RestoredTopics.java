@@ -81,7 +81,7 @@ public final class RestoredTopics {
         return image.topic(name)
                 .filter(topic -> descendsFrom(topic, line))
                 .or(() -> image.topics().stream()
-                        .filter(topic -> topic.archive().id().equals(id))
+                        .filter(topic -> hasArchiveOf(topic, line))
                         .findFirst());
     }
 
@@ -95,11 +95,18 @@ public final class RestoredTopics {
     private static List<TopicId> line(MetadataImage image, TopicId id, String name) {
         var line = new ArrayList<>(List.of(id));
         for (var topic : deleted(image)) {
-            if (topic.name().equals(name) && descendsFrom(topic, line)) {
+            if ((topic.name().equals(name) && descendsFrom(topic, line)) || hasArchiveOf(topic, line)) {
                 line.add(topic.id());
             }
         }
         return line;
+    }
+
+    /// A copy from a checkpoint of this cluster gets an archive of its own, so it takes over none.
+    private static boolean hasArchiveOf(TopicImage topic, List<TopicId> ancestors) {
+        var archive = topic.archive().id();
+        return !archive.equals(topic.id())
+                && ancestors.stream().anyMatch(id -> archive.equals(id) || isRestoredFrom(topic, id));
     }
 
     private static boolean descendsFrom(TopicImage topic, List<TopicId> ancestors) {

@@ -83,12 +83,16 @@ final class ReaderRestore {
                 .count();
     }
 
+    /// A restore that begins again may find a position in the original and one in the abandoned topic.
     private Map<Place, CheckpointPosition> positions(CheckpointReader whole) {
         var positions = new LinkedHashMap<Place, CheckpointPosition>();
         for (var position : whole.getPositionsList()) {
             lookup.apply(position.getTopicId())
                     .filter(topic -> topic.hasPartition(position.getPartition()))
-                    .ifPresent(topic -> positions.put(new Place(topic, position.getPartition()), position));
+                    .ifPresent(topic -> positions.merge(
+                            new Place(topic, position.getPartition()),
+                            position,
+                            (one, other) -> one.getOffset() > other.getOffset() ? one : other));
         }
         return positions;
     }

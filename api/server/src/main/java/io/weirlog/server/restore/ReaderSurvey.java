@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Collects the positions of all groups and queues for one checkpoint. A coordinator that fails does not fail the
 /// checkpoint: its groups and queues keep the positions of the previous one.
@@ -67,7 +68,7 @@ final class ReaderSurvey {
         var restorable = new HashSet<Long>();
         RestoredTopics.deleted(image)
                 .forEach(topic -> restorable.add(RestoredTopics.fingerprint(Uuids.bytes(topic.id()))));
-        image.topics().stream()
+        Stream.concat(image.topics().stream(), RestoredTopics.deleted(image).stream())
                 .filter(RestoredTopics::isImporting)
                 .forEach(topic -> restorable.add(RestoredTopics.sourceFingerprint(topic.id())));
         var merged = new TreeMap<>(found);

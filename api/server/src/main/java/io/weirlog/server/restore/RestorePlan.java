@@ -72,9 +72,13 @@ record RestorePlan(
 
     private static List<ReaderRestore> readers(ClusterCalls calls, Checkpoint checkpoint, List<TopicRestore> topics) {
         var bySource = new HashMap<Long, TopicRestore>();
-        topics.stream()
-                .filter(TopicRestore::isPending)
-                .forEach(topic -> bySource.put(RestoredTopics.sourceFingerprint(topic.id()), topic));
+        topics.stream().filter(TopicRestore::isPending).forEach(topic -> {
+            bySource.put(RestoredTopics.sourceFingerprint(topic.id()), topic);
+            if (topic.plan().beginsAgain()) {
+                bySource.put(
+                        RestoredTopics.sourceFingerprint(topic.plan().source().id()), topic);
+            }
+        });
         return checkpoint.readers().stream()
                 .map(packed -> new ReaderRestore(
                         calls, packed, id -> Optional.ofNullable(bySource.get(RestoredTopics.fingerprint(id)))))

@@ -112,7 +112,15 @@ record TopicPlan(
 
     /// Returns whether the original was itself the target of an unfinished copy.
     boolean staysClosed() {
-        return !id.equals(source.id()) && RestoredTopics.isImporting(source);
+        return !id.equals(source.id()) && RestoredTopics.isImporting(source) && !beginsAgain();
+    }
+
+    /// Returns whether the source is an undeleted topic whose restore has not finished. It has all records of its own
+    /// source, but may lack the readers' positions.
+    boolean beginsAgain() {
+        return from.undeletes()
+                && RestoredTopics.isRestoring(source)
+                && RestoredTopics.origin(source).isEmpty();
     }
 
     /// Below feature level 4 no range can be given up, so a tiered topic opens with its damage.

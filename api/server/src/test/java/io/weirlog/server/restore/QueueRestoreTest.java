@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues and delayed jobs meet restores.
 @Tag("long")
@@ -34,8 +36,9 @@ class QueueRestoreTest {
         scene = new RestoreScene(Files.createDirectory(folder.resolve("store")));
     }
 
-    @Test
-    void aWorkerGetsNoJobOfATopicUntilItsRestoreHasEnded() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWorkerGetsNoJobOfATopicUntilItsRestoreHasEnded(boolean begunAgain) throws Exception {
         try (var node = scene.startNode("node")) {
             var client = node.client();
             node.create("mail", 1, RestoreScene.TIERED);
@@ -59,6 +62,10 @@ class QueueRestoreTest {
                     queue.take(queue.request().setMaxWait(ProtoTimes.duration(1_500)))
                             .size());
 
+            if (begunAgain) {
+                client.admin().deleteTopic("mail");
+                scene.awaitBackup(client);
+            }
             Files.move(hidden, last);
             RestoreScene.restore(client, RestoreOptions.deletedTopic("mail"));
             assertEquals(100, queue.takeOne().getRecord().getOffset());
@@ -101,6 +108,23 @@ class QueueRestoreTest {
             client.queues().put(List.of(ProducerRecord.of("tiered", "next")), Duration.ofSeconds(8));
             new TestQueue(node.channel, "tiered").takeOne();
             await(() -> plain.figures().getDelayedGone() == 1);
+        }
+    }
+
+    @Test
+    void delayedJobsOfARestoredTopicFollowItsArchiveToAnotherName() throws Exception {
+        try (var node = scene.startNode("node")) {
+            var client = node.client();
+            node.create("mail", 1, RestoreScene.TIERED);
+            scene.archive(node, "mail", 1);
+            client.admin().deleteTopic("mail");
+            RestoreScene.restore(client, RestoreOptions.deletedTopic("mail"));
+            client.queues().put(List.of(ProducerRecord.of("mail", "later")), Duration.ofHours(1));
+
+            client.admin().deleteTopic("mail");
+            RestoreScene.restore(client, RestoreOptions.deletedTopic("mail").as("post"));
+            var queue = new TestQueue(node.channel, "post").create(TestQueue.settings());
+            await(() -> queue.figures().getDelayed() == 1);
         }
     }
 
