@@ -111,6 +111,21 @@ class WorkerRightsTest {
     }
 
     @Test
+    void aShortLeaseTurnsNoForbiddenJobIntoALetter() {
+        node.allow(read("dead"));
+        node.withdraw(read("mail"));
+        for (int i = 0; i < 10; i++) {
+            put("mail");
+            assertEquals(
+                    List.of(),
+                    eve.take(eve.request().setLease(ProtoTimes.duration(1)).setMaxWait(ProtoTimes.duration(20))));
+        }
+        var figures = owner.figures();
+        assertEquals(List.of(10L, 0L, 0L), List.of(figures.getReady(), figures.getDying(), figures.getDead()));
+        assertTrue(owner.take(10).stream().allMatch(job -> job.getAttempt() == 1));
+    }
+
+    @Test
     void aStreamOutlivesKickedJobsAndAWithdrawnRight() throws Exception {
         put("mail");
         owner.settle(JobOutcome.JOB_OUTCOME_BURY, owner.take(1));
