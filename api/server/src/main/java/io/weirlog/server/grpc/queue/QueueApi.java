@@ -40,6 +40,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// `weirlog.v1.QueueService`. Only the coordinator knows a queue's topics, so the rights to these are checked here and
 /// not by the table of RPCs.
@@ -166,9 +167,14 @@ public final class QueueApi {
 
     /// Returns the notices of a health report, about the queues that the caller of the current call may describe.
     public CompletableFuture<List<String>> notices() {
+        var retention = RetentionNotices.ofHealth(topics.image(), queues, CallRights.current());
         return QueuesTopic.in(topics.image()).isEmpty()
-                ? CompletableFuture.completedFuture(List.of())
-                : QueueNotices.ofHealth(this::listQueues);
+                ? retention
+                : QueueNotices.ofHealth(this::listQueues)
+                        .thenCombine(
+                                retention,
+                                (some, more) -> Stream.concat(some.stream(), more.stream())
+                                        .toList());
     }
 
     private static Consumer<String> readCheck() {

@@ -15,7 +15,7 @@ final class QueueNotices {
     private static final int QUEUES_MAX = 5000;
     private static final int NAMED_MAX = 10;
     /// A health report must come while coordinators are down, and it names that problem by itself.
-    private static final long LISTING_SECONDS_MAX = 2;
+    static final long LISTING_SECONDS_MAX = 2;
 
     private static final String REMEDY = "To keep them, set --dead-topic with weirlog queue alter";
 
@@ -45,10 +45,13 @@ final class QueueNotices {
 
     /// Returns one text, or none if no queue meets the condition.
     private static Stream<String> names(ListQueuesResponse page, Predicate<QueueSummary> condition) {
-        var names = page.getQueuesList().stream()
+        return names(page.getQueuesList().stream()
                 .filter(condition)
                 .map(QueueSummary::getQueue)
-                .toList();
+                .toList());
+    }
+
+    static Stream<String> names(List<String> names) {
         var first = String.join(", ", names.subList(0, Math.min(NAMED_MAX, names.size())));
         var rest = names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "";
         return names.isEmpty() ? Stream.empty() : Stream.of(first + rest);

@@ -56,10 +56,33 @@ class QueueRetentionTest {
             await(() -> node.fetch("mail", 1, 1).getLogStartOffset() == 1);
             assertEquals(0, node.fetch("mail", 0, 101).getLogStartOffset());
             assertEquals(List.of(FindingKind.FINDING_KIND_QUEUE_RETENTION_HELD), queue.findings());
+            awaitNotice(node, "records from before their queue began: mail.");
 
             node.client().admin().deleteRecords(Map.of(new PartitionRef("mail", 0), 100L));
             await(() -> node.fetch("mail", 0, 101).getLogStartOffset() == 101);
+            await(() -> retentionNotices(node).isEmpty());
         }
+    }
+
+    @Test
+    void healthNamesTopicsThatWaitForAQueueWhichDoesNotWorkThem() throws Exception {
+        try (var node = TestNode.start(folder)) {
+            node.create("mail", 1, Map.of("retention.queue", "mail"));
+            node.create("dead", 1, Map.of("retention.queue", "mail"));
+            awaitNotice(node, "does not work them: dead, mail.");
+            new TestQueue(node.channel, "mail").create(TestQueue.settings().setDeadTopic("dead"));
+            awaitNotice(node, "does not work them: dead.");
+        }
+    }
+
+    private static void awaitNotice(TestNode node, String part) {
+        await(() -> retentionNotices(node).toString().contains(part));
+    }
+
+    private static List<String> retentionNotices(TestNode node) {
+        return node.client().admin().health().notices().stream()
+                .filter(notice -> notice.contains("retention.queue"))
+                .toList();
     }
 
     @Test
