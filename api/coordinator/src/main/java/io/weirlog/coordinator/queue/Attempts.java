@@ -13,6 +13,9 @@ final class Attempts {
     /// Spreads similar request ids over all bits (Fibonacci hashing).
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
+    private static final int LARGE_BACKLOG_JOBS = 10_000;
+    private static final int JITTER_GROUP_OFFSETS = 512;
+
     private Attempts() {}
 
     /// The attempts that records may share in a queue without a limit of crashes, much as in Kafka.
@@ -41,6 +44,14 @@ final class Attempts {
         }
         long phase = (take.hashCode() * SPREAD) >>> 16;
         return millis - Math.floorMod(wallMillis + phase, millis / 2);
+    }
+
+    /// Returns the take whose jitter applies. In a large backlog neighbouring jobs count as one take, because scattered
+    /// jobs need far more memory, and a read each.
+    static UUID jitterGroup(OpenSlot open) {
+        return open.source().pages().jobs() < LARGE_BACKLOG_JOBS || open.span().keyHash() != Offer.Run.NO_KEY
+                ? open.lease().request()
+                : new UUID(open.span().partition().partition() * SPREAD, open.start() / JITTER_GROUP_OFFSETS);
     }
 
     static boolean isHeldTooLong(Slot slot, Verdict verdict, Changes changes) {

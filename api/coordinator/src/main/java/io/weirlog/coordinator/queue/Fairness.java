@@ -25,15 +25,46 @@ final class Fairness {
                 .toArray();
     }
 
-    /// Returns how much of the queue's room the source may use.
-    long roomIn(Source source, long room) {
+    /// Returns how much of the queue's room the source's parked retries may use.
+    long retryRoomIn(Source source, long room) {
         if (!queue.hasControls()) {
             return room;
         }
         long allowed = room - reserveAbove(source, room + queue.slots().records());
-        long idle = source.idleRecords() - QueueMemory.RECORDS_MIN;
-        return Math.max(
-                0, idle <= 0 ? allowed : Math.min(allowed, queue.memory().roomRecords() - idle / IDLE_PER_FREE));
+        return Math.max(0, Math.min(allowed, memoryRoom(source.idleRecords(), 0)));
+    }
+
+    /// Returns how much of the queue's room the source's first attempts may use.
+    long firstAttemptRoomIn(Source source, long room) {
+        return queue.hasControls() ? Math.clamp(belowLimit(source), 0, retryRoomIn(source, room)) : room;
+    }
+
+    /// Returns how much of the queue's room the source's unread jobs may use. Full pages stop only these, because the
+    /// pages empty only if parked jobs run.
+    long unreadRoomIn(Source source, long room) {
+        long idle = source.idleRecords() + source.pages().bytes() / QueueMemory.RECORD_BYTES;
+        return queue.hasControls()
+                ? Math.clamp(memoryRoom(idle, queue.memory().keptFreeRecords()), 0, firstAttemptRoomIn(source, room))
+                : room;
+    }
+
+    private long memoryRoom(long idleRecords, long keptFreeRecords) {
+        long idle = idleRecords - QueueMemory.RECORDS_MIN;
+        return idle <= 0
+                ? Long.MAX_VALUE
+                : queue.memory().roomRecords() - Math.max(idle / IDLE_PER_FREE, keptFreeRecords);
+    }
+
+    /// Users lower the limit to bound the work in progress, down to one job at a time, so parked retries count for it.
+    /// The default only protects memory.
+    private long openJobs() {
+        boolean isLowered = queue.settings().openMax() < QueueSettings.DEFAULT.openMax();
+        return queue.slots().records() + (isLowered ? queue.pages().retries() : 0);
+    }
+
+    private long belowLimit(Source source) {
+        int openMax = queue.settings().openMax();
+        return openMax - reserveAbove(source, openMax) - openJobs();
     }
 
     private long reserveAbove(Source source, long capacity) {
@@ -45,22 +76,20 @@ final class Fairness {
     /// The limit that keeps some partition from going on.
     Optional<QueueDescription.Limit> limit() {
         long room = queue.room();
-        long openMax = queue.settings().openMax();
-        long belowLimit = openMax - queue.slots().records();
-        if (room == 0) {
-            return Optional.of(belowLimit <= 0 ? QueueDescription.Limit.OPEN_RECORDS : QueueDescription.Limit.MEMORY);
+        boolean isAtLimit = openJobs() >= queue.settings().openMax();
+        if (isAtLimit || room == 0) {
+            return Optional.of(isAtLimit ? QueueDescription.Limit.OPEN_RECORDS : QueueDescription.Limit.MEMORY);
         }
         return queue.candidates().stream()
                 .filter(source -> queue.hasControls() && isStopped(source, room))
                 .findFirst()
-                .map(source -> belowLimit <= reserveAbove(source, openMax)
-                        ? QueueDescription.Limit.OPEN_RECORDS
-                        : QueueDescription.Limit.MEMORY);
+                .map(source ->
+                        belowLimit(source) <= 0 ? QueueDescription.Limit.OPEN_RECORDS : QueueDescription.Limit.MEMORY);
     }
 
     private boolean isStopped(Source source, long room) {
         var ahead = source.lookahead();
-        return roomIn(source, room) == 0
+        return unreadRoomIn(source, room) == 0
                 || (!ahead.isEmpty()
                         && queue.memory().pageRoomBytes(source) == 0
                         && queue.pages().keys().blocks(ahead.first(source).keyHash(), source));

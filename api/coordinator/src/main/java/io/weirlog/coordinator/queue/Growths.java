@@ -2,10 +2,13 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicId;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Keeps the order of keys that a [Growth] has moved to other partitions (Q8).
@@ -52,32 +55,65 @@ final class Growths {
         return !source.ofDeadTopic() && byTopic.containsKey(source.partition().topicId());
     }
 
-    /// Returns the source whose offered jobs go first, so that this one can go on. It is empty while a partition of
-    /// the topic may have jobs that were not offered yet.
-    ///
-    /// @param source has offered jobs
-    Optional<Source> next(Source source) {
-        if (!concerns(source) || source.lookahead().first(source).keyHash() == Offer.Run.NO_KEY) {
-            return Optional.of(source);
-        }
-        var topic = source.partition().topicId();
-        var growth = Objects.requireNonNull(byTopic.get(topic));
-        var sources = queue.sourcesOf(topic);
-        if (sources.stream().map(Source::lookahead).anyMatch(ahead -> ahead.isEmpty() && !ahead.isDrained())) {
+    /// Returns the order of the partitions of the source's topic, if that has grown. It is valid for one take.
+    Optional<Merge> merge(Source source) {
+        if (!concerns(source)) {
             return Optional.empty();
         }
-        return sources.stream()
-                .filter(each -> !each.lookahead().isEmpty())
-                .min(Comparator.comparing((Source each) -> !precedes(each, growth))
-                        .thenComparingLong(each -> each.lookahead().first(each).timestampMillis())
-                        .thenComparing(Source::partition));
+        var topic = source.partition().topicId();
+        var merge = new Merge(Objects.requireNonNull(byTopic.get(topic)));
+        queue.sourcesOf(topic).forEach(merge::update);
+        return Optional.of(merge);
+    }
+
+    /// Sorts the partitions of a grown topic by their next jobs. A job that was not offered yet gets the earliest place
+    /// that it could have.
+    static final class Merge {
+        private static final Comparator<Head> ORDER = Comparator.comparing(Head::isAfterGrowth)
+                .thenComparingLong(Head::timestampMillis)
+                .thenComparing(head -> head.source().partition());
+
+        private final Growth growth;
+        private final NavigableSet<Head> heads = new TreeSet<>(ORDER);
+        private final Map<Source, Head> bySource = new HashMap<>();
+
+        private record Head(Source source, boolean isAfterGrowth, long timestampMillis) {}
+
+        private Merge(Growth growth) {
+            this.growth = growth;
+        }
+
+        /// Follows the source's cursor.
+        void update(Source source) {
+            Optional.ofNullable(bySource.remove(source)).ifPresent(heads::remove);
+            var ahead = source.lookahead();
+            if (!ahead.isDrained()) {
+                var head = new Head(
+                        source,
+                        !precedes(source, growth),
+                        ahead.isEmpty() ? Long.MIN_VALUE : ahead.first(source).timestampMillis());
+                bySource.put(source, head);
+                heads.add(head);
+            }
+        }
+
+        /// Returns the source whose jobs go first, so that this one can go on. It is empty until they are offered.
+        ///
+        /// @param source has offered jobs
+        Optional<Source> next(Source source) {
+            return source.lookahead().first(source).keyHash() == Offer.Run.NO_KEY
+                    ? Optional.of(source)
+                    : Optional.of(heads.first().source())
+                            .filter(first -> !first.lookahead().isEmpty());
+        }
     }
 
     /// Whether the source's next job may have been written before the growth.
     private static boolean precedes(Source source, Growth growth) {
         var ahead = source.lookahead();
         return source.partition().partition() < growth.partitionsBefore()
-                && ahead.first(source).start() < ahead.firstEnd();
+                && (ahead.end().isEmpty()
+                        || (ahead.isEmpty() ? ahead.next() : ahead.first(source).start()) < ahead.firstEnd());
     }
 
     /// Ends the growths whose jobs the cursors have passed, and those that no longer matter.

@@ -26,6 +26,7 @@ final class Pages {
     private final Map<Kind, Parked> latest = new HashMap<>();
 
     private long jobs;
+    private long retries;
 
     /// Jobs of one kind can share a page.
     private record Kind(
@@ -51,6 +52,11 @@ final class Pages {
 
     long jobs() {
         return jobs;
+    }
+
+    /// The parked jobs that a worker has begun, without the dying ones.
+    long retries() {
+        return retries;
     }
 
     Optional<Parked> nextDue() {
@@ -158,6 +164,9 @@ final class Pages {
     private void index(Parked parked, boolean contained) {
         int sign = contained ? 1 : -1;
         jobs += sign * parked.offsets().count();
+        if (parked.first().attempts() > 0 && !parked.isDying()) {
+            retries += sign * parked.offsets().count();
+        }
         queue.memory().pagesResized(sign * QueueMemory.pageBytes(parked.page()));
         parked.source().pages().index(parked, contained);
         if (!contained) {

@@ -5,8 +5,7 @@ import java.util.List;
 /// Moves a queue's jobs between slots and pages, from feature level 4 on.
 ///
 /// A few waiting jobs keep their slots and their exact times. Once there are more, all are parked, with their due times
-/// rounded up so that
-/// they can share pages. A job for which the pages have no room keeps its slot.
+/// rounded up so that they can share pages. A job for which the pages have no room keeps its slot.
 final class Parking {
     /// A parked job is late by at most this part of its wait.
     private static final int STEPS_PER_WAIT = 16;
@@ -64,7 +63,7 @@ final class Parking {
             var partition = open.source().partition();
             if (open.slot().state() instanceof Slot.Waiting wait
                     && open.dueMillis() > changes.nowMillis()
-                    && queue.memory().pageRoomBytes(open.source()) > 0) {
+                    && queue.memory().admitsParking()) {
                 long step = Math.max(1, Long.highestOneBit(wait.millis() / STEPS_PER_WAIT));
                 long dueMillis = Math.ceilDiv(open.dueMillis(), step) * step;
                 long millis = dueMillis - changes.nowMillis();

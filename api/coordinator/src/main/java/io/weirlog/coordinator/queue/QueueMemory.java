@@ -27,7 +27,8 @@ final class QueueMemory {
     private static final int SOURCE_BYTES = 1280;
     private static final int TEXT_BYTES = 96;
     private static final int SLOT_BYTES_PER_FREE = 7;
-    private static final int PAGE_BYTES_PER_FREE = 2;
+    private static final int PAGE_BYTES_PER_FREE = 7;
+    private static final int PARTITION_PAGE_BYTES_PER_FREE = 2;
 
     static final int PARTITION_BYTES = SOURCE_BYTES + LOOKAHEAD_BYTES_MIN;
 
@@ -97,10 +98,21 @@ final class QueueMemory {
         return Math.max(0, RECORDS_MIN - slots.records()) + bytes / RECORD_BYTES;
     }
 
+    /// The part of [#roomRecords] that must stay free for the size of the pages.
+    long keptFreeRecords() {
+        return pageBytes / PAGE_BYTES_PER_FREE / RECORD_BYTES;
+    }
+
+    /// A page is smaller than the slot that it replaces, so parking goes on well after new jobs have stopped.
+    boolean admitsParking() {
+        return growthBytes(pageBytes, 2 * PAGE_BYTES_PER_FREE) > 0;
+    }
+
+    /// The room for jobs that the source's cursor passes without a lease.
     long pageRoomBytes(Source source) {
         return Math.min(
                 growthBytes(pageBytes, PAGE_BYTES_PER_FREE),
-                growthBytes(source.pages().bytes(), 1));
+                growthBytes(source.pages().bytes(), PARTITION_PAGE_BYTES_PER_FREE));
     }
 
     /// Returns by how much `heldBytes` may grow until they are `perFree` times the free memory.

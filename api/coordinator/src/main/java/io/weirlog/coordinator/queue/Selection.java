@@ -5,12 +5,11 @@ import io.weirlog.common.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /// Chooses and leases the records of one take.
 ///
@@ -33,8 +32,8 @@ final class Selection {
     private final Slot.Lease lease;
     private final Changes changes;
     private final List<LeasedRange> ranges = new ArrayList<>();
-    /// The grown topics that wait for an offer.
-    private final Set<TopicId> stalled = new HashSet<>();
+    /// The value is empty for a topic that has not grown.
+    private final Map<TopicId, Optional<Growths.Merge>> merges = new HashMap<>();
 
     private long jobsLeft;
     private long bytesLeft;
@@ -134,9 +133,10 @@ final class Selection {
 
     private void leaseParked(Source source, boolean retries) {
         var pages = source.pages();
-        while (jobsLeft > 0 && pages.firstReady(retries).isPresent() && slotRoomIn(source) > 0) {
+        while (jobsLeft > 0 && pages.firstReady(retries).isPresent() && parkedRoomIn(source, retries) > 0) {
             var parked = pages.firstReady(retries).orElseThrow();
-            long count = reserve(parked.first().span(), Math.min(parked.available(), slotRoomIn(source)), false);
+            long count =
+                    reserve(parked.first().span(), Math.min(parked.available(), parkedRoomIn(source, retries)), false);
             if (count > 0) {
                 room -= count;
                 grant(queue.parking().reopen(parked, count, changes));
@@ -145,16 +145,15 @@ final class Selection {
     }
 
     private void openOffered(Source source) {
-        var topic = source.partition().topicId();
-        while (jobsLeft > 0 && !source.lookahead().isEmpty() && roomIn(source) > 0 && !stalled.contains(topic)) {
-            var next = queue.growths().next(source);
-            if (next.isEmpty()) {
-                stalled.add(topic);
-            } else if (openFirst(next.get())) {
-                queue.feed().consumed(next.get(), changes);
-            } else {
+        while (jobsLeft > 0 && !source.lookahead().isEmpty() && roomIn(source) > 0) {
+            var merge = merges.computeIfAbsent(
+                    source.partition().topicId(), _ -> queue.growths().merge(source));
+            var next = merge.isPresent() ? merge.get().next(source) : Optional.of(source);
+            if (next.isEmpty() || !openFirst(next.get())) {
                 return;
             }
+            queue.feed().consumed(next.get(), changes);
+            merge.ifPresent(order -> order.update(next.get()));
         }
     }
 
@@ -230,11 +229,13 @@ final class Selection {
     }
 
     private long roomIn(Source source) {
-        return Math.min(slotRoomIn(source), passable(source));
+        return Math.min(queue.fairness().unreadRoomIn(source, room), passable(source));
     }
 
-    private long slotRoomIn(Source source) {
-        return queue.fairness().roomIn(source, room);
+    private long parkedRoomIn(Source source, boolean retries) {
+        return retries
+                ? queue.fairness().retryRoomIn(source, room)
+                : queue.fairness().firstAttemptRoomIn(source, room);
     }
 
     /// The number of consecutive jobs that the source's cursor may pass.

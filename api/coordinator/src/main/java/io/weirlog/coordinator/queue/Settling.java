@@ -209,7 +209,7 @@ final class Settling {
         }
         long millis = retry.afterMillis()
                 .orElse(Attempts.backoffMillis(
-                        queue.settings(), slot.attempts(), open.lease().request(), changes.wallMillis()));
+                        queue.settings(), slot.attempts(), Attempts.jitterGroup(open), changes.wallMillis()));
         var state = millis == 0 ? Slot.READY : new Slot.Waiting(changes.wallMillis() + millis, millis);
         // A letter that cannot be written must not hold up the jobs with its key.
         var span = open.lease().ofMover() && queue.hasControls() ? slot.span().keyed(Offer.Run.NO_KEY) : slot.span();

@@ -96,6 +96,30 @@ class KeyOrderTest {
         assertEquals("0:2", drain());
     }
 
+    @Test
+    void anUnavailableAddedPartitionHoldsUpOnlyJobsFromAfterTheGrowth() {
+        bench.mail.append(COMMITTED, 7, 8);
+        bench.create(settings().ordered(true));
+        bench.silent.add(bench.topics.addPartition("mail"));
+        bench.announceTopics();
+        bench.mail.append(COMMITTED, 9);
+
+        assertEquals("0:0 0:1", drain());
+    }
+
+    @Test
+    void aJobWithoutAKeyWaitsForNoOtherPartition() {
+        var second = grow();
+        var third = grow();
+        bench.mail.append(COMMITTED, 7);
+        QueueBench.put(second, 1);
+        bench.create(settings().ordered(true));
+        bench.silent.add(third);
+        grow();
+
+        assertEquals("1:0", drain());
+    }
+
     private SimPartition grow() {
         var added = bench.topics.addPartition("mail");
         bench.announceTopics();

@@ -15,6 +15,7 @@ final class ParkingOracle {
     private long firstRank;
     private long lastRank;
     private long recordsInSlots;
+    private long begun;
 
     ParkingOracle(QueueSim sim, StoredState.Queue stored, JobModel model) {
         this.sim = sim;
@@ -28,6 +29,7 @@ final class ParkingOracle {
     }
 
     void loaded() {
+        begun = begun();
         recordsInSlots = stored.recordsInSlots();
         model.jobs.forEach(job -> job.hasSlot = true);
         stored.parked().stream()
@@ -41,6 +43,9 @@ final class ParkingOracle {
 
     /// Follows the records of a step. Its leases to workers are checked later.
     void written() {
+        long begunMax = Math.max(begun, model.settings.openMax());
+        begun = begun();
+        check(begun <= begunMax, "Q10: %d jobs are begun and unfinished", begun);
         long before = recordsInSlots;
         recordsInSlots = stored.recordsInSlots();
         check(recordsInSlots <= Math.max(before, model.settings.openMax()), "Q10: %d records are open", recordsInSlots);
@@ -54,6 +59,18 @@ final class ParkingOracle {
             }
         }
         model.advance();
+    }
+
+    /// Dying jobs with a worker's lease count, because a late report can still save them.
+    private long begun() {
+        return stored.parkedRetries()
+                + stored.slots.values().stream()
+                        .filter(slot -> slot.death().isEmpty()
+                                || slot.lease()
+                                        .filter(lease -> !lease.ofMover())
+                                        .isPresent())
+                        .mapToLong(slot -> slot.span().count())
+                        .sum();
     }
 
     private void parked(Job job, Slot as) {

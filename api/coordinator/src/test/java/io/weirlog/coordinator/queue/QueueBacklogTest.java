@@ -169,6 +169,54 @@ class QueueBacklogTest {
         assertEquals("mail 0-100", bench.text(bench.ranges(bench.send(take))));
     }
 
+    @Test
+    void aLimitOfOneOpenJobRunsJobsSeriallyAcrossRetries() {
+        bench.raise();
+        put(bench.mail, 3);
+        bench.create(settings().openMax(1));
+        assertEquals(1, settleAll(IN_AN_HOUR));
+        bench.reload();
+        assertEquals(List.of(), bench.take(9));
+        assertEquals(
+                Optional.of(QueueDescription.Limit.OPEN_RECORDS),
+                bench.describe().full());
+
+        bench.pass(2 * HOUR_MILLIS);
+
+        var again = bench.take(9);
+        assertEquals("mail 0-1", bench.text(again));
+        assertEquals("mail 1-2", bench.text(bench.take(9, again.getFirst().settle(Verdict.DONE))));
+    }
+
+    @Test
+    void aPartitionWithoutMemoryStillDeliversItsDueAndUnblockedJobs() {
+        bench.raise();
+        bench.mail.append(COMMITTED, -1, -1);
+        bench.mail.append(COMMITTED, LongStream.rangeClosed(1, 3000).toArray());
+        bench.create(settings().ordered(true));
+        bench.settle(bench.take(1).getFirst().settle(new Verdict.Retry(OptionalLong.of(1000), "")));
+        assertTrue(settleAll(IN_AN_HOUR) < 3000);
+
+        bench.pass(2000);
+
+        var again = bench.take(1);
+        assertEquals("mail 0-1", bench.text(again));
+        assertEquals("mail 1-2", bench.text(bench.take(1, again.getFirst().settle(Verdict.DONE))));
+    }
+
+    @Test
+    void jitterKeepsNeighboursTogetherInALargeBacklog() {
+        retry(10_240, settings().jitter(true).backoffMillis(60_000).backoffMillisMax(60_000));
+        put(bench.mail, 512);
+        for (int job = 0; job < 512; job++) {
+            bench.settle(bench.take(1).getFirst().settle(new Verdict.Retry(OptionalLong.empty(), "")));
+        }
+
+        bench.pass(120_000);
+
+        assertEquals("mail 10240-10752", bench.text(bench.take(512)));
+    }
+
     private LeasedRange holdHotKey() {
         bench.mail.append(COMMITTED, LongStream.generate(() -> 7).limit(20_000).toArray());
         bench.create(settings().topics(PRIORITIES).ordered(true));

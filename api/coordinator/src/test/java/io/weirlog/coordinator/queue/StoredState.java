@@ -42,6 +42,14 @@ final class StoredState {
             return jobs;
         }
 
+        long parkedRetries() {
+            return pages.values().stream()
+                    .filter(page ->
+                            page.first().attempts() > 0 && page.first().death().isEmpty())
+                    .mapToLong(page -> page.offsets().count())
+                    .sum();
+        }
+
         long recordsInSlots() {
             return slots.values().stream()
                     .mapToLong(slot -> slot.span().count())

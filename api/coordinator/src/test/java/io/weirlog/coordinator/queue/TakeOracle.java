@@ -219,7 +219,7 @@ final class TakeOracle {
             offeredEnds.forEach((partition, end) -> {
                 var cursor = stored.cursors.get(partition);
                 boolean isOffered = cursor != null
-                        && hasRoom(partition)
+                        && hasRoom(partition, true)
                         && !awaitsSibling(partition)
                         && cursor.position().offset() < end
                         && model.settings.topics().containsKey(sim.topics.partition(partition).topic);
@@ -232,14 +232,15 @@ final class TakeOracle {
     }
 
     private boolean canRun(Job job) {
-        return model.isReady(job) && (job.hasSlot || !model.controls || hasRoom(job.partition.id));
+        return model.isReady(job) && (job.hasSlot || !model.controls || hasRoom(job.partition.id, job.attempts == 0));
     }
 
-    private boolean hasRoom(TopicPartition partition) {
+    private boolean hasRoom(TopicPartition partition, boolean forFirstAttempt) {
         int openMax = model.settings.openMax();
         boolean leavesReserve = model.controls
                 && priority(partition) < Collections.max(model.settings.topics().values());
-        return !sim.isMemoryTight && stored.recordsInSlots() < openMax - (leavesReserve ? openMax / 8 : 0);
+        long open = stored.recordsInSlots() + (forFirstAttempt ? stored.parkedRetries() : 0);
+        return !sim.isMemoryTight && open < openMax - (leavesReserve ? openMax / 8 : 0);
     }
 
     /// After a growth, a partition waits while another one of its topic has no offered jobs.

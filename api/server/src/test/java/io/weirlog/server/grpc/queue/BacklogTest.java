@@ -32,7 +32,7 @@ class BacklogTest {
 
     @Test
     void aHotKeyStopsNoOtherAndKeepsItsOrderInAnAddedPartition() {
-        var queue = queue("hot", settings().setOrderByKey(true));
+        var queue = queue("hot", settings().setOrderByKey(true).setMaxOpenJobs(500));
         append(queue, 0, "hot", 0, 20_000);
         var held = queue.takeOne();
         node.admin()
@@ -50,20 +50,22 @@ class BacklogTest {
     }
 
     @Test
-    void retriesDoNotCountForTheLimitOfOpenJobs() {
-        var queue = queue("retries", settings().setBackoff(ProtoTimes.duration(300_000)));
-        append(queue, 0, "job", 0, 2001);
+    void parkedRetriesCountForALoweredLimitOfOpenJobs() {
+        var queue = queue(
+                "retries", settings().setBackoff(ProtoTimes.duration(300_000)).setMaxOpenJobs(2001));
+        append(queue, 0, "job", 0, 2002);
         for (int i = 0; i < 4; i++) {
             queue.settle(JobOutcome.JOB_OUTCOME_RETRY, queue.take(500));
         }
         assertEquals(List.of("job 2000"), texts(queue.take(1)));
+        assertEquals(List.of(), texts(queue.poll()));
         assertEquals(2000, queue.figures().getWaiting());
     }
 
     private TestQueue queue(String name, QueueSettings.Builder settings) {
         var topic = SHARED.name(name);
         node.create(topic, 1);
-        return new TestQueue(node.channel, topic).create(settings.setMaxOpenJobs(500));
+        return new TestQueue(node.channel, topic).create(settings);
     }
 
     private void append(TestQueue queue, int partition, String key, int from, int to) {
