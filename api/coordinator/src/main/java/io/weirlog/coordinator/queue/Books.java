@@ -114,9 +114,12 @@ final class Books {
         }
         long target = offsetOf(moved.unresolved().orElseThrow());
         long open = source.backlog().open();
+        var dropped = source.cursor().marks().dropped().stream()
+                .filter(offset -> offset >= target)
+                .toList();
         if (source.ofDeadTopic()) {
             return moved.with(
-                    withUnread().plus(Kind.GONE_BY_SEEK, source.backlog().lag()), moved.marks());
+                    withUnread().plus(Kind.GONE_BY_SEEK, source.backlog().lag()), new Cursor.Marks(0, dropped, moved.marks().began()));
         }
         if (restores) {
             return moved.with(moved.totals().plus(intake(-open, 0)), moved.marks());
@@ -130,9 +133,6 @@ final class Books {
         var totals = moved.totals()
                 .plus(intake(unread - reopened, Math.min(unread, unreadBefore(reached)) - reopened))
                 .plus(Kind.GONE_BY_SEEK, unread + open - reopened);
-        var dropped = source.cursor().marks().dropped().stream()
-                .filter(offset -> offset >= target)
-                .toList();
         return moved.with(totals, new Cursor.Marks(reached > target ? reached : 0, dropped));
     }
 

@@ -157,7 +157,10 @@ final class Feed {
             when RequestChecks.answers(demand, records) -> accept(source, demand, records, changes);
             case Offer.Records _ -> fail(source, "the partition's leader sent an invalid offer", changes);
             case Offer.Truncated truncated -> truncate(source, truncated, changes);
-            case Offer.Failed(var why) -> fail(source, RequestChecks.cut(why), changes);
+            case Offer.Failed(var why, var damaged) -> {
+ fail(source, RequestChecks.cut(why), changes);
+ if (damaged) { queue.drops().passDamaged(source, changes); }
+ }
         }
     }
 

@@ -135,7 +135,7 @@ final class LetterScan {
         switch (offer) {
             case Offer.Records records when RequestChecks.answers(demand, records) -> count(part, records, changes);
             case Offer.Records _ -> later(part, "a leader sent an invalid offer", changes);
-            case Offer.Failed(var why) -> later(part, RequestChecks.cut(why), changes);
+            case Offer.Failed(var why, var _) -> later(part, RequestChecks.cut(why), changes);
             case Offer.Truncated _ -> {
                 // The feed moves the cursor back, which starts a new scan.
                 queue.feed().restart(part.counted.source(), changes);

@@ -45,8 +45,10 @@ public sealed interface Offer {
     /// @param epoch the leader's latest epoch that is not after the demand's, if there is one
     record Truncated(Offset end, Optional<LeaderEpoch> epoch) implements Offer {}
 
-    /// The leader could not be asked. The machine asks again after a backoff, and shows `why` in descriptions.
-    record Failed(String why) implements Offer {}
+    /// The leader gave no offer. The machine asks again after a backoff, and shows `why` in descriptions.
+    ///
+    /// @param damaged whether the leader has answered that it cannot read the demanded offset
+    record Failed(String why, boolean damaged) implements Offer {}
 
     /// Consecutive offsets, as a rule one batch.
     ///

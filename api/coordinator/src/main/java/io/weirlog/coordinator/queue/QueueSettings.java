@@ -56,8 +56,7 @@ public record QueueSettings(
             Map.of());
 
     /// The defaults from feature level 4 on. A reported failure is retried for about four hours, and each
-    /// job
-    /// is due within a minute of an outage's end.
+    /// job is due within a minute of an outage's end.
     public static final QueueSettings PATIENT = DEFAULT.toBuilder()
             .attemptsMax(300)
             .backoffMillisMax(60_000)

@@ -21,11 +21,11 @@ final class Upgrade {
         queue.sources().forEach(source -> keepSuspects(queue, source, changes));
     }
 
-    /// Records that ran alone go on doing so, unless their last failure was reported.
+    /// Records that ran alone go on doing so, if their last lease has expired. Only such a lease stays in its slot.
     private static void keepSuspects(WorkQueue queue, Source source, Changes changes) {
         for (var open : source.slots()) {
             var slot = open.slot();
-            if (slot.state() instanceof Slot.Ready && slot.attempts() >= Attempts.shared(queue.settings())) {
+            if (slot.state() instanceof Slot.Ready && slot.lease().isPresent() && slot.attempts() >= Attempts.shared(queue.settings())) {
                 queue.slots().replace(open, open.with(slot.withCrashes(1), open.dueMillis()), changes);
                 changes.mayEndPart();
             }

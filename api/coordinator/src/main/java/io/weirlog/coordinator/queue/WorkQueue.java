@@ -28,6 +28,7 @@ final class WorkQueue {
     private final Feed feed = new Feed(this);
     private final Takes takes = new Takes(this);
     private final Settling settling = new Settling(this);
+    private final Drops drops = new Drops(this);
     private final Letters letters = new Letters(this);
     private final Kicks kicks = new Kicks(this);
     private final Obstacles obstacles = new Obstacles(this);
@@ -98,6 +99,10 @@ final class WorkQueue {
         return takes;
     }
 
+    Drops drops() {
+ return drops;
+ }
+
     Letters letters() {
         return letters;
     }
@@ -165,6 +170,7 @@ final class WorkQueue {
         sources.put(partition, source);
         serial = Math.max(serial, cursor.serial());
         feed.restart(source, changes);
+ drops.watch(source);
         return source;
     }
 
@@ -173,6 +179,7 @@ final class WorkQueue {
         slots.freeVoid(source.slots(), changes);
         pages.removeVoid(source, 0, changes);
         feed.stop(source);
+ drops.forget(source);
         sources.remove(source.partition());
         candidates.remove(source);
         changes.mayEndPart();
@@ -213,8 +220,10 @@ final class WorkQueue {
         parking.advance(changes);
         growths.advance(changes);
         feed.demand(changes);
+do {
         takes.serve(changes);
         letters.advance(changes);
+} while (drops.advance(changes));
         feed.demand(changes);
         memory.charge();
     }

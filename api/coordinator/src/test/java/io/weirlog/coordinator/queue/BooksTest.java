@@ -91,15 +91,76 @@ class BooksTest {
         assertBooks(20, 0, new GoneBy(0, 0, 0, 5, 0, 0));
     }
 
+    private void failOffer(boolean damaged) {
+        bench.pass(1000);
+        bench.ask(new QueueRequest.Offered(bench.lastDemand(bench.mail), new Offer.Failed("unreadable", damaged)));
+    }
+
     @Test
-    void aJobThatCannotBeOfferedCanBeDropped() {
+    void damagedJobsCanBeDroppedInAnyOrder() {
         bench.silent.add(bench.mail);
         bench.reload();
-        bench.ask(new QueueRequest.Offered(bench.lastDemand(bench.mail), new Offer.Failed("the checksum is wrong")));
-        bench.ask(dropping(10));
-        assertEquals(new Start.At(new Offset(11)), bench.lastDemand(bench.mail).from());
+        failOffer(true);
+        List.of(12, 11, 10).forEach(offset -> bench.ask(dropping(offset)));
+        failOffer(true);
+        assertEquals(new Start.At(new Offset(13)), bench.lastDemand(bench.mail).from());
         bench.silent.clear();
-        assertBooks(20, 0, new GoneBy(0, 0, 0, 1, 0, 0));
+        assertBooks(20, 0, new GoneBy(0, 0, 0, 3, 0, 0));
+    }
+
+    @Test
+    void aDamagedJobAtTheTargetOfASeekCanBeDropped() {
+        bench.silent.add(bench.mail);
+        seek(12);
+        assertEquals(new QueueReply.Controlled(1), bench.ask(dropping(12)));
+        failOffer(true);
+        assertEquals(new Start.At(new Offset(13)), bench.lastDemand(bench.mail).from());
+        bench.silent.clear();
+        assertBooks(20, 0, new GoneBy(0, 0, 10, 1, 0, 0));
+    }
+
+    @Test
+    void aDropInAPartitionWithoutALeaderHidesNoTruncation() {
+        bench.silent.add(bench.mail);
+        bench.reload();
+        failOffer(false);
+        bench.ask(dropping(10));
+        failOffer(false);
+        bench.mail.elect(6, 0);
+        put(bench.mail, 8);
+        bench.silent.clear();
+        bench.reload();
+        assertEquals("mail 6-14", work(100, Verdict.DONE));
+    }
+
+    @Test
+    void droppedJobsAtTheCursorNeedNoWorker() {
+        List.of(12, 11, 10).forEach(offset -> bench.ask(dropping(offset)));
+        assertBooks(20, 0, new GoneBy(0, 0, 0, 3, 0, 0));
+    }
+
+    @Test
+    void aDroppedJobDoesNotWaitForItsKey() {
+        seek(20);
+        bench.ask(new QueueRequest.Alter(QUEUE, bench.id(), old -> old.toBuilder().ordered(true).build(), Map.of()));
+        bench.mail.append(SimPartition.Kind.COMMITTED, new long[] {7, 7, 7});
+        bench.ask(dropping(22));
+        assertEquals("mail 20-21", bench.text(bench.take(100)));
+        assertEquals(new QueueReply.Controlled(0), bench.ask(dropping(22)));
+        assertBooks(23, 0, new GoneBy(0, 0, 18, 1, 0, 0));
+    }
+
+    @Test
+    void aDroppedLetterIsNotRedriven() {
+        bench.ask(new QueueRequest.Alter(QUEUE, bench.id(), old -> old.toBuilder().deadTopic(Optional.of("dead")).build(), Map.of()));
+        put(bench.dead, 3);
+        bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.DropJob(bench.dead.id, new Offset(1))));
+        bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(bench.dead.id, new Start.At(Offset.ZERO)), Optional.empty()));
+        bench.ask(new QueueRequest.Kick(QUEUE, bench.id(), 99, true));
+        var queue = bench.describe();
+        assertEquals(2, queue.backlog().dying());
+        assertEquals(1, queue.totals().goneBy().operator());
+        assertEquals(queue.totals().intake().sum(), queue.backlog().lag() + queue.totals().finished());
     }
 
     @Test
@@ -128,7 +189,7 @@ class BooksTest {
     @Test
     void dropsOfUnreadJobsAreBounded() {
         put(bench.mail, 200);
-        for (int i = 0; i < JobControls.MARKS_MAX; i++) {
+        for (int i = 0; i < Drops.MARKS_MAX; i++) {
             assertEquals(new QueueReply.Controlled(1), bench.ask(dropping(20 + i)));
         }
         assertEquals(QueueError.INVALID_REQUEST, bench.error(dropping(200)));

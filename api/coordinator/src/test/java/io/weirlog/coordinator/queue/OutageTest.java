@@ -96,6 +96,18 @@ class OutageTest {
     }
 
     @Test
+    void theRaiseMakesSuspectsOnlyOfExpiredJobs() {
+        bench.create(settings().attemptsMax(2));
+        put(bench.mail, 10);
+        bench.take(1);
+        workOneSecond(FAILED);
+        bench.pass(QueueSettings.DEFAULT.leaseMillis());
+        bench.raise();
+        assertTrue(bench.take(BATCH).getFirst().suspect());
+        assertEquals("mail 1-10", bench.text(bench.take(BATCH)));
+    }
+
+    @Test
     void jitterSpreadsTakesAndKeepsTheJobsOfOneTogether() {
         var waits = new TreeSet<Long>();
         for (int takes = 0; takes < 100; takes++) {

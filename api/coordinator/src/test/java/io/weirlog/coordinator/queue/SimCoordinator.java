@@ -139,7 +139,7 @@ final class SimCoordinator {
         }
         var partition = sim.topics.partition(demand.partition());
         var offer = sim.fails(3) || !sim.topics.exists(partition.id)
-                ? new Offer.Failed("no leader")
+                ? new Offer.Failed("no leader", false)
                 : partition.answer(demand, Math.min(demand.recordsMax(), sim.random.nextInt(1, 30)));
         if (mayWait && SimPartition.waits(demand, offer)) {
             partition.watch(() -> offer(demand, false));

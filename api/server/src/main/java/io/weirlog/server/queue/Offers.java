@@ -13,6 +13,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
+import io.weirlog.v1.ErrorReason;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,8 +45,10 @@ public final class Offers {
                         relay.ask(RelayedRpc.QUEUE_OFFERS, leader, method, request, ANSWER_MILLIS_MAX)))
                 .orElseGet(() -> local.offer(request))
                 .thenApply(Offers::offer)
-                .exceptionally(failure -> new Offer.Failed(
-                        Relay.problem(elsewhere.orElse(topics.self()), failure).getMessage()));
+                .exceptionally(failure -> {
+ var problem = Relay.problem(elsewhere.orElse(topics.self()), failure);
+ return new Offer.Failed(problem.getMessage(), problem.getReason() == ErrorReason.ERROR_REASON_STORAGE_FAILED);
+ });
     }
 
     private static OfferRecordsRequest request(Demand demand) {
