@@ -81,7 +81,7 @@ final class QueueRights {
                     request -> queue(READ, request.getQueue())),
             Rpc.changing(
                     QueueServiceGrpc.getControlQueueMethod(),
-                    "READ group; READ topic of a named job; to redrive, READ the dead topic and WRITE the queue's topics",
+                    "READ group; READ each affected topic; to redrive, READ the dead topic and WRITE the queue's topics",
                     request -> all(
                             queue(READ, request.getQueue()),
                             topics(

@@ -62,8 +62,8 @@ final class QueueControls {
             change.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
         }
         return switch (request.getActionCase()) {
-            case PAUSE, RESUME -> CompletableFuture.completedFuture(change.setSetPaused(request.hasPause()));
-            case RETRY_ALL -> CompletableFuture.completedFuture(change.setRetryAll(true));
+            case PAUSE, RESUME -> requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setSetPaused(request.hasPause()));
+            case RETRY_ALL -> requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setRetryAll(true));
             case DROP_JOB -> find(request.getQueue(), request.getDropJob()).thenApply(change::setDropJob);
             case RETRY_JOB -> find(request.getQueue(), request.getRetryJob()).thenApply(change::setRetryJob);
             case REDRIVE ->
@@ -78,6 +78,12 @@ final class QueueControls {
                 });
             case ACTION_NOT_SET -> throw ProblemException.invalid("the request needs an `action`");
         };
+    }
+
+    /// An action on the whole queue concerns the jobs of each topic, so it needs the rights of a seek in all of them.
+    private CompletableFuture<Void> requireAllTopics(String name, CallRights rights) {
+        return queues.describe(name).thenAccept(queue -> queue.getSummary().getTopicsList()
+            .forEach(one -> ProblemException.throwIfPresent(rights.readRefusal(one.getTopic()))));
     }
 
     /// Refuses an offset beyond the log, because its drop would hit a future job.

@@ -63,8 +63,9 @@ final class SettingsMessages {
                 .build();
     }
 
-    static QueueSettings apply(AlterQueueRequest change, QueueSettings before) {
+    static QueueSettings apply(AlterQueueRequest change, QueueSettings stored) {
         var given = change.getSettings();
+        var before = given.hasMaxAttempts() && given.getMaxAttempts() != stored.attemptsMax() ? withoutPatience(stored) : stored;
         var topics = new TreeMap<>(before.topics());
         change.getRemoveTopicsList().forEach(topics::remove);
         change.getSetTopicsList().forEach(topic -> topics.put(topic.getTopic(), topic.getPriority()));
@@ -120,6 +121,22 @@ final class SettingsMessages {
                     .setJitter(patient.jitter());
         }
         return creation.toBuilder().setSettings(settings.mergeFrom(given)).build();
+    }
+
+    /// Takes back the untouched defaults of [#withPatience]. A released program that sets the attempts later expects
+    /// to get them all, also by letting leases expire, and over the released span of time.
+    private static QueueSettings withoutPatience(QueueSettings settings) {
+        var patient = QueueSettings.PATIENT;
+        var released = QueueSettings.DEFAULT;
+        if (settings.crashesMax() != patient.crashesMax()
+                || !List.of(patient.attemptsMax(), released.attemptsMax()).contains(settings.attemptsMax())) {
+            return settings;
+        }
+        var plain = settings.toBuilder().crashesMax(released.crashesMax());
+        if (settings.jitter() && settings.backoffMillisMax() == patient.backoffMillisMax()) {
+            plain.jitter(released.jitter()).backoffMillisMax(released.backoffMillisMax());
+        }
+        return plain.build();
     }
 
     private static Optional<Start> start(io.weirlog.v1.QueueSettings given) {

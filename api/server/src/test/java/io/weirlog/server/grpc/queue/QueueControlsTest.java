@@ -1,5 +1,8 @@
 package io.weirlog.server.grpc.queue;
 
+import static io.weirlog.testing.Await.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,12 +23,16 @@ import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.QueuePosition;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.SeekQueueRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /// An operator's actions, the defaults and the books, over gRPC on one node.
 @Timeout(120)
@@ -103,6 +110,31 @@ class QueueControlsTest {
         }
     }
 
+    /// An ordered queue needs the keys, so a damaged batch is not even offered.
+    @Test
+    @Tag("long")
+    void theJobsOfADamagedBatchCanBeDropped(@TempDir Path folder) throws Exception {
+        try (var own = TestNode.start(folder)) {
+            own.create("mail", 1);
+            own.append("mail", 0, "fragile", "neighbour");
+            own.append("mail", 0, "sound");
+            try (var files = Files.find(folder, 9, (file, _) -> file.toString().endsWith(".log"))) {
+                for (var file : files.toList()) {
+                    var text = Files.readString(file, ISO_8859_1);
+                    if (text.contains("fragile")) {
+                        Files.writeString(file, text.replace("fragile", "damaged"), ISO_8859_1, WRITE);
+                    }
+                }
+            }
+            var queue = new TestQueue(own.channel, "mail").create(TestQueue.settings().setOrderByKey(true));
+            await(() -> queue.describe().getPartitions(0).hasProblem());
+            assertEquals(1, control(queue, request -> request.setDropJob(job(queue, 1))));
+            assertEquals(1, control(queue, request -> request.setDropJob(job(queue, 0))));
+            assertEquals(List.of("sound"), TestQueue.texts(queue.take(1)));
+            assertEquals(2, queue.figures().getGoneBy().getOperator());
+        }
+    }
+
     @Test
     void aSeekShowsAndCountsWhatItDrops() {
         var queue = withThreeWaiting("seek");
@@ -144,6 +176,19 @@ class QueueControlsTest {
                 "7 attempts, 0 crashes, up to 300 s, jitter false",
                 retries(withFourJobs("seven").create(QueueSettings.newBuilder().setMaxAttempts(7))));
         assertEquals("5 attempts, 5 crashes, up to 3600 s, jitter false", retries(withThreeWaiting("hourly")));
+    }
+
+    @Test
+    void attemptsThatAreSetLaterMeanTheSameAsAtCreation() {
+        var twenty = AlterQueueRequest.newBuilder().setSettings(QueueSettings.newBuilder().setMaxAttempts(20));
+        var queues = List.of(
+            withFourJobs("later").create(QueueSettings.newBuilder()),
+            withThreeWaiting("slow"),
+            withFourJobs("wary").create(QueueSettings.newBuilder().setMaxCrashes(3)));
+        queues.forEach(queue -> queue.alter(twenty));
+        assertEquals(List.of("20 attempts, 0 crashes, up to 300 s, jitter false",
+          "20 attempts, 0 crashes, up to 3600 s, jitter false",
+          "20 attempts, 3 crashes, up to 60 s, jitter true"), queues.stream().map(QueueControlsTest::retries).toList());
     }
 
     private static String retries(TestQueue queue) {
