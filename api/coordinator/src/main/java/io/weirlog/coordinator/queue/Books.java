@@ -119,7 +119,8 @@ final class Books {
                 .toList();
         if (source.ofDeadTopic()) {
             return moved.with(
-                    withUnread().plus(Kind.GONE_BY_SEEK, source.backlog().lag()), new Cursor.Marks(0, dropped, moved.marks().began()));
+                    withUnread().plus(Kind.GONE_BY_SEEK, source.backlog().lag()),
+                    new Cursor.Marks(0, dropped, moved.marks().began()));
         }
         if (restores) {
             return moved.with(moved.totals().plus(intake(-open, 0)), moved.marks());

@@ -40,7 +40,8 @@ final class Drops {
                     QueueError.COORDINATOR_LOADING,
                     "the queue is still looking up its start in this partition: try again");
         }
-        if (source.slots(offset, offset + 1).stream().anyMatch(open -> open.slot().state() instanceof Slot.Pending)) {
+        if (source.slots(offset, offset + 1).stream()
+                .anyMatch(open -> open.slot().state() instanceof Slot.Pending)) {
             return new QueueReply.Refused(QueueError.RECEIPT_PENDING, "the job is pending in a transaction: try again");
         }
         return offset < cursor.value()
@@ -51,7 +52,8 @@ final class Drops {
     private QueueReply mark(Source source, long offset, Changes changes) {
         var ahead = source.lookahead();
         var marks = new TreeSet<>(marksOf(source));
-        boolean mayBeJob = ahead.unreadBefore(source.offset(), offset + 1) > ahead.unreadBefore(source.offset(), offset);
+        boolean mayBeJob =
+                ahead.unreadBefore(source.offset(), offset + 1) > ahead.unreadBefore(source.offset(), offset);
         if (!mayBeJob || !marks.add(offset)) {
             return new QueueReply.Controlled(0);
         }
@@ -144,7 +146,10 @@ final class Drops {
             var open = queue.slots().carve(whole, offset, offset + 1, changes);
             queue.settling().finish(open, Totals.Kind.GONE_BY_OPERATOR, changes);
         }
-        store(source, marksOf(source).stream().filter(marked -> marked != offset).toList(), changes);
+        store(
+                source,
+                marksOf(source).stream().filter(marked -> marked != offset).toList(),
+                changes);
         return openBefore - source.backlog().open();
     }
 

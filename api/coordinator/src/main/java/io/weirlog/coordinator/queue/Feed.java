@@ -158,9 +158,11 @@ final class Feed {
             case Offer.Records _ -> fail(source, "the partition's leader sent an invalid offer", changes);
             case Offer.Truncated truncated -> truncate(source, truncated, changes);
             case Offer.Failed(var why, var damaged) -> {
- fail(source, RequestChecks.cut(why), changes);
- if (damaged) { queue.drops().passDamaged(source, changes); }
- }
+                fail(source, RequestChecks.cut(why), changes);
+                if (damaged) {
+                    queue.drops().passDamaged(source, changes);
+                }
+            }
         }
     }
 

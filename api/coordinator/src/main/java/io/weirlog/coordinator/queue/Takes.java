@@ -139,7 +139,8 @@ final class Takes {
             if (limited.filter(unserved::contains).isPresent()) {
                 continue;
             }
-            var ranges = queue.drops().withoutDropped(() -> Selection.lease(queue, waiter.take(), leaseMillis(waiter), changes), changes);
+            var ranges = queue.drops()
+                    .withoutDropped(() -> Selection.lease(queue, waiter.take(), leaseMillis(waiter), changes), changes);
             if (!ranges.isEmpty()) {
                 line.remove();
                 answer(waiter, ranges, changes);

@@ -25,7 +25,9 @@ final class Upgrade {
     private static void keepSuspects(WorkQueue queue, Source source, Changes changes) {
         for (var open : source.slots()) {
             var slot = open.slot();
-            if (slot.state() instanceof Slot.Ready && slot.lease().isPresent() && slot.attempts() >= Attempts.shared(queue.settings())) {
+            if (slot.state() instanceof Slot.Ready
+                    && slot.lease().isPresent()
+                    && slot.attempts() >= Attempts.shared(queue.settings())) {
                 queue.slots().replace(open, open.with(slot.withCrashes(1), open.dueMillis()), changes);
                 changes.mayEndPart();
             }

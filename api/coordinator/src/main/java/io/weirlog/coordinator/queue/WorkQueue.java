@@ -100,8 +100,8 @@ final class WorkQueue {
     }
 
     Drops drops() {
- return drops;
- }
+        return drops;
+    }
 
     Letters letters() {
         return letters;
@@ -170,7 +170,7 @@ final class WorkQueue {
         sources.put(partition, source);
         serial = Math.max(serial, cursor.serial());
         feed.restart(source, changes);
- drops.watch(source);
+        drops.watch(source);
         return source;
     }
 
@@ -179,7 +179,7 @@ final class WorkQueue {
         slots.freeVoid(source.slots(), changes);
         pages.removeVoid(source, 0, changes);
         feed.stop(source);
- drops.forget(source);
+        drops.forget(source);
         sources.remove(source.partition());
         candidates.remove(source);
         changes.mayEndPart();
@@ -220,10 +220,10 @@ final class WorkQueue {
         parking.advance(changes);
         growths.advance(changes);
         feed.demand(changes);
-do {
-        takes.serve(changes);
-        letters.advance(changes);
-} while (drops.advance(changes));
+        do {
+            takes.serve(changes);
+            letters.advance(changes);
+        } while (drops.advance(changes));
         feed.demand(changes);
         memory.charge();
     }

@@ -142,7 +142,8 @@ class BooksTest {
     @Test
     void aDroppedJobDoesNotWaitForItsKey() {
         seek(20);
-        bench.ask(new QueueRequest.Alter(QUEUE, bench.id(), old -> old.toBuilder().ordered(true).build(), Map.of()));
+        bench.ask(new QueueRequest.Alter(
+                QUEUE, bench.id(), old -> old.toBuilder().ordered(true).build(), Map.of()));
         bench.mail.append(SimPartition.Kind.COMMITTED, new long[] {7, 7, 7});
         bench.ask(dropping(22));
         assertEquals("mail 20-21", bench.text(bench.take(100)));
@@ -152,15 +153,22 @@ class BooksTest {
 
     @Test
     void aDroppedLetterIsNotRedriven() {
-        bench.ask(new QueueRequest.Alter(QUEUE, bench.id(), old -> old.toBuilder().deadTopic(Optional.of("dead")).build(), Map.of()));
+        bench.ask(new QueueRequest.Alter(
+                QUEUE,
+                bench.id(),
+                old -> old.toBuilder().deadTopic(Optional.of("dead")).build(),
+                Map.of()));
         put(bench.dead, 3);
         bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.DropJob(bench.dead.id, new Offset(1))));
-        bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(bench.dead.id, new Start.At(Offset.ZERO)), Optional.empty()));
+        bench.ask(new QueueRequest.Seek(
+                QUEUE, bench.id(), Map.of(bench.dead.id, new Start.At(Offset.ZERO)), Optional.empty()));
         bench.ask(new QueueRequest.Kick(QUEUE, bench.id(), 99, true));
         var queue = bench.describe();
         assertEquals(2, queue.backlog().dying());
         assertEquals(1, queue.totals().goneBy().operator());
-        assertEquals(queue.totals().intake().sum(), queue.backlog().lag() + queue.totals().finished());
+        assertEquals(
+                queue.totals().intake().sum(),
+                queue.backlog().lag() + queue.totals().finished());
     }
 
     @Test

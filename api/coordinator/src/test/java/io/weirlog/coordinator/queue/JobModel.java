@@ -249,7 +249,8 @@ final class JobModel {
     /// Follows the raise to feature level 4.
     void raise() {
         controls = true;
-        where(job -> job.phase == Phase.READY && job.receiptCounts && hasUsedSharedAttempts(job)).forEach(job -> job.crashes = 1);
+        where(job -> job.phase == Phase.READY && job.receiptCounts && hasUsedSharedAttempts(job))
+                .forEach(job -> job.crashes = 1);
     }
 
     private long backoffMillis(Job job) {

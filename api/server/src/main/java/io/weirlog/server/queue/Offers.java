@@ -46,9 +46,10 @@ public final class Offers {
                 .orElseGet(() -> local.offer(request))
                 .thenApply(Offers::offer)
                 .exceptionally(failure -> {
- var problem = Relay.problem(elsewhere.orElse(topics.self()), failure);
- return new Offer.Failed(problem.getMessage(), problem.getReason() == ErrorReason.ERROR_REASON_STORAGE_FAILED);
- });
+                    var problem = Relay.problem(elsewhere.orElse(topics.self()), failure);
+                    return new Offer.Failed(
+                            problem.getMessage(), problem.getReason() == ErrorReason.ERROR_REASON_STORAGE_FAILED);
+                });
     }
 
     private static OfferRecordsRequest request(Demand demand) {

@@ -62,7 +62,8 @@ final class QueueControls {
             change.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
         }
         return switch (request.getActionCase()) {
-            case PAUSE, RESUME -> requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setSetPaused(request.hasPause()));
+            case PAUSE, RESUME ->
+                requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setSetPaused(request.hasPause()));
             case RETRY_ALL -> requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setRetryAll(true));
             case DROP_JOB -> find(request.getQueue(), request.getDropJob()).thenApply(change::setDropJob);
             case RETRY_JOB -> find(request.getQueue(), request.getRetryJob()).thenApply(change::setRetryJob);
@@ -82,8 +83,10 @@ final class QueueControls {
 
     /// An action on the whole queue concerns the jobs of each topic, so it needs the rights of a seek in all of them.
     private CompletableFuture<Void> requireAllTopics(String name, CallRights rights) {
-        return queues.describe(name).thenAccept(queue -> queue.getSummary().getTopicsList()
-            .forEach(one -> ProblemException.throwIfPresent(rights.readRefusal(one.getTopic()))));
+        return queues.describe(name)
+                .thenAccept(queue -> queue.getSummary()
+                        .getTopicsList()
+                        .forEach(one -> ProblemException.throwIfPresent(rights.readRefusal(one.getTopic()))));
     }
 
     /// Refuses an offset beyond the log, because its drop would hit a future job.

@@ -65,7 +65,9 @@ final class SettingsMessages {
 
     static QueueSettings apply(AlterQueueRequest change, QueueSettings stored) {
         var given = change.getSettings();
-        var before = given.hasMaxAttempts() && given.getMaxAttempts() != stored.attemptsMax() ? withoutPatience(stored) : stored;
+        var before = given.hasMaxAttempts() && given.getMaxAttempts() != stored.attemptsMax()
+                ? withoutPatience(stored)
+                : stored;
         var topics = new TreeMap<>(before.topics());
         change.getRemoveTopicsList().forEach(topics::remove);
         change.getSetTopicsList().forEach(topic -> topics.put(topic.getTopic(), topic.getPriority()));

@@ -81,8 +81,16 @@ class QueueRightsTest {
                                     .setQueue("mail")
                                     .setDropJob(QueuePosition.newBuilder().setTopic("mail"))
                                     .build()),
-() -> queue.stub().controlQueue(ControlQueueRequest.newBuilder().setQueue("mail").setPause(ControlQueueRequest.Pause.getDefaultInstance()).build()),
-() -> queue.stub().controlQueue(ControlQueueRequest.newBuilder().setQueue("mail").setRetryAll(ControlQueueRequest.RetryAll.getDefaultInstance()).build()),
+                    () -> queue.stub()
+                            .controlQueue(ControlQueueRequest.newBuilder()
+                                    .setQueue("mail")
+                                    .setPause(ControlQueueRequest.Pause.getDefaultInstance())
+                                    .build()),
+                    () -> queue.stub()
+                            .controlQueue(ControlQueueRequest.newBuilder()
+                                    .setQueue("mail")
+                                    .setRetryAll(ControlQueueRequest.RetryAll.getDefaultInstance())
+                                    .build()),
                     () -> finishByWrite(queue, held),
                     () -> queue.alter(AlterQueueRequest.newBuilder()
                             .setSettings(TestQueue.settings().setDeadTopic("own"))),

@@ -126,7 +126,8 @@ class QueueControlsTest {
                     }
                 }
             }
-            var queue = new TestQueue(own.channel, "mail").create(TestQueue.settings().setOrderByKey(true));
+            var queue = new TestQueue(own.channel, "mail")
+                    .create(TestQueue.settings().setOrderByKey(true));
             await(() -> queue.describe().getPartitions(0).hasProblem());
             assertEquals(1, control(queue, request -> request.setDropJob(job(queue, 1))));
             assertEquals(1, control(queue, request -> request.setDropJob(job(queue, 0))));
@@ -180,15 +181,19 @@ class QueueControlsTest {
 
     @Test
     void attemptsThatAreSetLaterMeanTheSameAsAtCreation() {
-        var twenty = AlterQueueRequest.newBuilder().setSettings(QueueSettings.newBuilder().setMaxAttempts(20));
+        var twenty = AlterQueueRequest.newBuilder()
+                .setSettings(QueueSettings.newBuilder().setMaxAttempts(20));
         var queues = List.of(
-            withFourJobs("later").create(QueueSettings.newBuilder()),
-            withThreeWaiting("slow"),
-            withFourJobs("wary").create(QueueSettings.newBuilder().setMaxCrashes(3)));
+                withFourJobs("later").create(QueueSettings.newBuilder()),
+                withThreeWaiting("slow"),
+                withFourJobs("wary").create(QueueSettings.newBuilder().setMaxCrashes(3)));
         queues.forEach(queue -> queue.alter(twenty));
-        assertEquals(List.of("20 attempts, 0 crashes, up to 300 s, jitter false",
-          "20 attempts, 0 crashes, up to 3600 s, jitter false",
-          "20 attempts, 3 crashes, up to 60 s, jitter true"), queues.stream().map(QueueControlsTest::retries).toList());
+        assertEquals(
+                List.of(
+                        "20 attempts, 0 crashes, up to 300 s, jitter false",
+                        "20 attempts, 0 crashes, up to 3600 s, jitter false",
+                        "20 attempts, 3 crashes, up to 60 s, jitter true"),
+                queues.stream().map(QueueControlsTest::retries).toList());
     }
 
     private static String retries(TestQueue queue) {
