@@ -130,7 +130,7 @@ final class Books {
         // A cursor that never had a position has no jobs to skip.
         boolean placed =
                 source.cursor().unresolved().map(Start.At.class::isInstance).orElse(true);
-        long unread = placed ? unreadBefore(target) : 0;
+        long unread = placed ? unreadBefore(target) + source.lookahead().compactedBefore(position(), target) : 0;
         var totals = moved.totals()
                 .plus(intake(unread - reopened, Math.min(unread, unreadBefore(reached)) - reopened))
                 .plus(Kind.GONE_BY_SEEK, unread + open - reopened);

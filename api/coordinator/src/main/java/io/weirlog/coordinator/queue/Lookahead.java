@@ -106,6 +106,17 @@ final class Lookahead {
         return Math.max(0, Math.clamp(next, cursor, logStart) - cursor - (before - records) - takeCompacted(logStart));
     }
 
+    /// Returns an upper bound of the offsets from the cursor up to `limit` that the offers report as compacted.
+    long compactedBefore(long cursor, long limit) {
+        long compacted = 0;
+        long gapStart = cursor;
+        for (var run : runs) {
+            compacted += Math.clamp(Math.min(limit, run.start().value()) - gapStart, 0, run.compactedBefore());
+            gapStart = run.end().value();
+        }
+        return compacted + Math.clamp(limit - gapStart, 0, compactedAfter);
+    }
+
     /// Returns the compacted offsets before `end` that were not returned before. The runs before `end` must be dropped.
     long takeCompacted(long end) {
         long compacted = compactedPassed;

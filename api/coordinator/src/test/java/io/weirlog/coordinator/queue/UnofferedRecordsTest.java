@@ -43,6 +43,18 @@ class UnofferedRecordsTest {
     }
 
     @Test
+    void aSeekCountsTheCompactedJobsThatItPasses() {
+        bench.raise();
+        QueueBench.put(bench.mail, 8);
+        List.of(0, 1, 4, 5).forEach(offset -> bench.mail.entries().get(offset).compacted = true);
+        bench.create(QueueBench.settings());
+        seek(5);
+        assertEquals("mail 6-8", bench.text(bench.take(10)));
+        var totals = bench.describe().totals();
+        assertEquals(List.of(8L, 6L), List.of(totals.intake().put(), totals.gone()));
+    }
+
+    @Test
     void compactedJobsAreGoneAndMarkersAreNot() {
         bench.raise();
         QueueBench.put(bench.mail, 5);
