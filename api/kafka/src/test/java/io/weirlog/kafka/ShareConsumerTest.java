@@ -3,10 +3,8 @@ package io.weirlog.kafka;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
@@ -123,9 +121,16 @@ class ShareConsumerTest {
             await(() -> consumer.poll(Duration.ofMillis(20)).isEmpty()
                     && queue.figures().getDeadLetters() == 2);
             var kick = KickQueueRequest.newBuilder().setQueue(name).build();
-            var refusal = assertThrows(
-                    StatusRuntimeException.class, () -> queue.stub().kickQueue(kick));
-            assertTrue(refusal.toString().contains("--redrive"), refusal::toString);
+            assertEquals(2, queue.stub().kickQueue(kick).getKicked());
+            await(() -> consumer.poll(Duration.ofMillis(20)).isEmpty()
+                    && NODE.get()
+                            .client()
+                            .admin()
+                            .explain()
+                            .queue(name)
+                            .findings()
+                            .toString()
+                            .contains("--redrive"));
 
             var redrive = ControlQueueRequest.newBuilder()
                     .setQueue(name)

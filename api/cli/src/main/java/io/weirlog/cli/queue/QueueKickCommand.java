@@ -3,6 +3,8 @@ package io.weirlog.cli.queue;
 import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -31,7 +33,16 @@ final class QueueKickCommand extends NamedQueueCommand {
             print(
                     () -> "kicked " + Quantities.count(kicked, "job"),
                     () -> Json.object("kicked", new JsonPrimitive(kicked)));
+            warnOfObstacles(client);
         }
         return ExitCode.OK;
+    }
+
+    private void warnOfObstacles(WeirlogClient client) {
+        try {
+            client.queues().status(name).obstacles().forEach(this::warn);
+        } catch (WeirlogException e) {
+            warn("the kick is stored, but the queue cannot be described: " + e.getMessage());
+        }
     }
 }

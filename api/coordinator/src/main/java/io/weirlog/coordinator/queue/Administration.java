@@ -153,6 +153,7 @@ final class Administration {
                 }
                 source.store(source.books().sought(moved, seek.restores()), changes);
                 queue.feed().restart(source, changes);
+                queue.letters().sought(source, changes);
                 voided.add(source);
             }
         }

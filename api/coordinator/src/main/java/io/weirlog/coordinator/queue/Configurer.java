@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The client that made a queue copy the dead jobs of a topic. Movers act with its present rights.
+/// The client that made a queue copy the dead jobs of a topic, or redrive them. Movers act with its present rights.
 ///
 /// @param roles those that its token claimed, sorted
 /// @param host its IP address; empty if it had none
@@ -18,10 +18,6 @@ public record Configurer(String user, Login login, List<String> roles, String ho
 
     public Configurer {
         roles = List.copyOf(roles);
-    }
-
-    static Configurer named(String user) {
-        return new Configurer(user, Login.UNKNOWN, List.of(), "");
     }
 
     /// Makes this client answer for the topics that it adds, and for all topics if it names the dead topic. Other
@@ -39,11 +35,27 @@ public record Configurer(String user, Login login, List<String> roles, String ho
         return after.toBuilder().configurers(all).build();
     }
 
+    /// Makes this client answer for those of the topics that the queue has.
+    public QueueSettings restoredIn(QueueSettings settings, List<String> topics) {
+        var all = new TreeMap<>(settings.configurers());
+        topics.stream().filter(settings.topics()::containsKey).forEach(topic -> all.put(topic, this));
+        return settings.toBuilder().configurers(all).build();
+    }
+
+    /// The queue's creator answers for topics that were configured below feature level 4.
+    public static Configurer of(String topic, QueueSettings settings, String creator) {
+        return settings.configurers().getOrDefault(topic, new Configurer(creator, Login.UNKNOWN, List.of(), ""));
+    }
+
+    Stream<String> texts() {
+        return Stream.concat(Stream.of(user, host), roles.stream());
+    }
+
     /// Returns the texts that the settings keep for their configurers.
     static List<String> texts(QueueSettings settings) {
         return settings.configurers().values().stream()
                 .distinct()
-                .flatMap(each -> Stream.concat(Stream.of(each.user, each.host), each.roles.stream()))
+                .flatMap(Configurer::texts)
                 .toList();
     }
 }

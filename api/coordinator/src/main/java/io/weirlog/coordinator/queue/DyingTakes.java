@@ -83,7 +83,8 @@ final class DyingTakes {
                     queue.meta().user(),
                     queue.settings(),
                     range,
-                    open.slot().death().orElseThrow()));
+                    open.slot().death().orElseThrow(),
+                    queue.meta().letterState().redriver()));
             recordsLeft -= range.count();
             bytesLeft -= range.bytes();
         }

@@ -6,10 +6,11 @@ package io.weirlog.coordinator.queue;
 /// @param letters the kicked letters that the cursor has not passed
 /// @param redrives whether they go back to their original topics rather than to the workers
 /// @param trimmed whether retention has overtaken the cursor since the kick
-public record KickRange(long end, long letters, boolean redrives, boolean trimmed) {
-    public static final KickRange NONE = new KickRange(0, 0, false, false);
+/// @param truncated whether a truncation has lowered the end
+public record KickRange(long end, long letters, boolean redrives, boolean trimmed, boolean truncated) {
+    public static final KickRange NONE = new KickRange(0, 0, false, false, false);
 
     KickRange minus(long passed) {
-        return passed >= letters ? NONE : new KickRange(end, letters - passed, redrives, trimmed);
+        return passed >= letters ? NONE : new KickRange(end, letters - passed, redrives, trimmed, truncated);
     }
 }

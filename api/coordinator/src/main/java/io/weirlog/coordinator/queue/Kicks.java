@@ -8,8 +8,11 @@ import java.util.Optional;
 /// Answers the kicks of one queue, and corrects its number of letters. It runs one [LetterScan] at a time.
 ///
 /// A kick changes nothing until its scan is over. It then stores all of its ranges and its reply in one part (Q12).
+/// If the scan takes too long, the reply relies on the stored number of letters. Those beyond the scan are
+/// *owed* ([QueueMeta#kicks]), like the rest of a kick from feature level 3, and later scans locate them.
 final class Kicks {
-    private static final int WAITING_MAX = 16;
+    private static final int WAITING_MAX = 1000;
+    private static final long REPLY_MILLIS = 5000;
 
     /// Recounts pause this many times as long as they take, which bounds their share of the leaders' time.
     private static final int PAUSE_FACTOR = 4;
@@ -19,7 +22,7 @@ final class Kicks {
     private final WorkQueue queue;
     private final Deque<Waiter> waiting = new ArrayDeque<>(0);
 
-    /// The scan serves the first waiting kick, or else the rest of a kick from feature level 3, or else a recount.
+    /// The scan serves the first waiting kick, or else the owed letters, or else a recount.
     private Optional<LetterScan> scan = Optional.empty();
 
     private long beganMillis;
@@ -28,7 +31,7 @@ final class Kicks {
     private long recountMillis = Long.MIN_VALUE;
     private long tickets;
 
-    private record Waiter(RequestNumber number, QueueRequest.Kick kick) {}
+    private record Waiter(RequestNumber number, QueueRequest.Kick kick, long replyMillis) {}
 
     Kicks(WorkQueue queue) {
         this.queue = queue;
@@ -42,7 +45,7 @@ final class Kicks {
             changes.reply(number, busy("%d other kicks are waiting".formatted(waiting.size())));
         } else {
             scan = scan.filter(_ -> !waiting.isEmpty());
-            waiting.addLast(new Waiter(number, kick));
+            waiting.addLast(new Waiter(number, kick, changes.nowMillis() + REPLY_MILLIS));
         }
     }
 
@@ -73,16 +76,14 @@ final class Kicks {
                     ? Optional.empty()
                     : Optional.of(busy("its coordinator has not reached feature level 4"));
         }
-        if (kicked(true) > 0) {
-            return Optional.of(busy("a redrive has %d letters left".formatted(kicked(true))));
-        }
-        return queue.hasControls()
-                        && queue.meta().letters() > 0
-                        && queue.obstacles().lacksReceiver()
-                ? Optional.of(RequestChecks.invalid(Obstacles.NO_RECEIVER
-                        + ": redrive them to their original topics (weirlog queue kick --redrive),"
-                        + " or let the workers read the dead topic"))
-                : Optional.empty();
+        long left = kicked(true) + owed(true);
+        return left > 0 ? Optional.of(busy("a redrive has %d letters left".formatted(left))) : Optional.empty();
+    }
+
+    private long owed(boolean redrives) {
+        return queue.meta().letterState().owed().redrives() == redrives
+                ? queue.meta().kicks()
+                : 0;
     }
 
     private long kicked(boolean redrives) {
@@ -107,15 +108,23 @@ final class Kicks {
         }
     }
 
-    private boolean wantsScan() {
+    private boolean wantsRecount() {
         return queue.hasControls()
                 && queue.settings().deadTopic().isPresent()
                 && !queue.meta().letterState().counted();
     }
 
     long nextMillis(long nowMillis) {
-        return scan.map(LetterScan::nextMillis)
-                .orElse(wantsScan() ? Math.max(nowMillis, recountMillis) : Long.MAX_VALUE);
+        return scan.map(running -> Math.min(running.nextMillis(), replyMillis(running)))
+                .orElse(wantsRecount() ? Math.max(nowMillis, recountMillis) : Long.MAX_VALUE);
+    }
+
+    /// A kick waits for its scan if the stored number of letters is known to be no substitute, as after a restore.
+    private long replyMillis(LetterScan running) {
+        var meta = queue.meta();
+        return !waiting.isEmpty() && (meta.letterState().counted() || lettersBefore + meta.kicks() > running.found())
+                ? waiting.getFirst().replyMillis()
+                : Long.MAX_VALUE;
     }
 
     void offered(Demand demand, Offer offer, Changes changes) {
@@ -124,7 +133,8 @@ final class Kicks {
 
     void advance(Changes changes) {
         scan = scan.filter(LetterScan::isCurrent).or(() -> begin(changes));
-        while (scan.isPresent() && scan.get().isOver(changes.nowMillis())) {
+        while (scan.isPresent()
+                && (scan.get().isOver(changes.nowMillis()) || replyMillis(scan.get()) <= changes.nowMillis())) {
             finish(scan.get(), changes);
             scan = begin(changes);
         }
@@ -137,7 +147,9 @@ final class Kicks {
             reply.ifPresent(known -> changes.reply(waiter.number(), known));
             return reply.isPresent();
         });
-        if (waiting.isEmpty() && !(wantsScan() && recountMillis <= changes.nowMillis())) {
+        if (waiting.isEmpty()
+                && queue.meta().kicks() == 0
+                && !(wantsRecount() && recountMillis <= changes.nowMillis())) {
             return Optional.empty();
         }
         var meta = queue.meta();
@@ -150,53 +162,80 @@ final class Kicks {
         lettersBefore = meta.letters();
         isDisturbed = false;
         // The complement keeps these tickets apart from those of the feed.
-        return Optional.of(new LetterScan(queue, goal, () -> ~(meta.incarnation() + tickets++), beganMillis));
+        var begun = new LetterScan(queue, goal, () -> ~(meta.incarnation() + tickets++), beganMillis);
+        if (waiting.isEmpty() && meta.kicks() > 0) {
+            begun.restrictTo(meta.letterState().owed().ends());
+        }
+        return Optional.of(begun);
     }
 
     /// A redrive includes the letters that were kicked and have reached no worker.
     private long takenOver(QueueRequest.Kick kick) {
-        return kick.redrives() ? kicked(false) + queue.meta().kicks() : 0;
+        return kick.redrives() ? kicked(false) + owed(false) : 0;
     }
 
     private void finish(LetterScan over, Changes changes) {
-        var waiter = waiting.pollFirst();
-        long owed = queue.meta().kicks();
-        long kicked = waiter != null || owed > 0 ? over.found() : 0;
-        if (waiter == null) {
+        var meta = queue.meta();
+        if (!waiting.isEmpty()) {
+            answer(waiting.removeFirst(), over, changes);
+        } else if (meta.kicks() > 0) {
+            storeRanges(over, meta.letterState().owed().redrives(), Optional.empty(), changes);
+            queue.letters().store(meta.letters(), unlocated(over, meta.kicks()), changes);
+            recount(changes);
+        } else {
             recountMillis = changes.nowMillis()
                     + Math.max(PAUSE_MILLIS_MIN, PAUSE_FACTOR * (changes.nowMillis() - beganMillis));
-        } else {
-            long count = waiter.kick().redrives() ? kicked(false) + kicked : Math.max(0, kicked - owed);
-            if (count == 0 && over.trouble().isPresent()) {
-                changes.reply(waiter.number(), busy(over.trouble().get()));
-                return;
+            if (over.isComplete()) {
+                storeCount(over.found(), changes);
             }
-            queue.store(queue.meta().remembering(waiter.kick().request(), count), changes);
-            changes.reply(waiter.number(), new QueueReply.Kicked(count));
         }
-        if (waiter != null || owed > 0) {
-            over.counted()
-                    .forEach(each -> queue.letters()
-                            .kick(each, waiter != null && waiter.kick().redrives(), changes));
-        }
-        storeCount(over, kicked, changes);
     }
 
-    /// A letter that was written during the scan may count twice, so another scan follows then.
-    private void storeCount(LetterScan over, long kicked, Changes changes) {
+    private static long unlocated(LetterScan over, long expected) {
+        return over.isComplete() ? 0 : Math.max(0, Math.min(over.goal(), expected) - over.found());
+    }
+
+    private void answer(Waiter waiter, LetterScan over, Changes changes) {
         var meta = queue.meta();
+        var kick = waiter.kick();
+        long rest = unlocated(over, lettersBefore + meta.kicks());
+        long added = over.found() + rest - meta.kicks();
+        long count = Math.max(0, takenOver(kick) + added);
+        if (count == 0
+                && rest == 0
+                && !meta.letterState().counted()
+                && over.trouble().isPresent()) {
+            changes.reply(waiter.number(), busy(over.trouble().get()));
+            return;
+        }
+        queue.store(meta.remembering(kick.request(), count), changes);
+        changes.reply(waiter.number(), new QueueReply.Kicked(count));
+        storeRanges(over, kick.redrives(), kick.redriver(), changes);
         if (over.isComplete()) {
-            long deaths = Math.max(0, meta.letters() - lettersBefore);
-            boolean isExact = deaths == 0 && !isDisturbed && !isCopying();
-            queue.store(meta.with(meta.letterState().withCounted(isExact)), changes);
-            queue.letters().store(over.found() - kicked + deaths, 0, changes);
-        } else if (kicked > 0) {
-            long owed = Math.min(kicked, meta.kicks());
-            queue.letters().store(Math.max(0, meta.letters() - (kicked - owed)), meta.kicks() - owed, changes);
-            if (kicked - owed > meta.letters()) {
+            storeCount(0, changes);
+        } else {
+            queue.letters().store(Math.max(0, meta.letters() - added), rest, changes);
+            if (added > meta.letters()) {
                 recount(changes);
             }
         }
+    }
+
+    private void storeRanges(LetterScan over, boolean redrives, Optional<Configurer> redriver, Changes changes) {
+        over.counted().forEach(each -> queue.letters().kick(each, redrives, changes));
+        var owed = over.trouble().isPresent()
+                ? new LetterState.Owed(redrives, over.unfinished())
+                : LetterState.Owed.ANYWHERE;
+        queue.store(queue.meta().with(queue.meta().letterState().afterKick(owed, redriver)), changes);
+    }
+
+    /// A letter that was written during the scan may count twice, so another scan follows then.
+    private void storeCount(long unkicked, Changes changes) {
+        var meta = queue.meta();
+        long deaths = Math.max(0, meta.letters() - lettersBefore);
+        boolean isExact = deaths == 0 && !isDisturbed && !isCopying();
+        queue.store(meta.with(meta.letterState().withCounted(isExact)), changes);
+        queue.letters().store(unkicked + deaths, 0, changes);
     }
 
     private boolean isCopying() {

@@ -8,11 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /// Counts a queue's letters that are not kicked, by asking the leaders of its dead topic. It stops in each partition at
 /// the end that the first answer reports, and keeps no records.
 final class LetterScan {
-    /// A scan gives up after this time without progress, so that a kick is answered within its call's deadline.
+    /// A scan gives up after this time without progress.
     static final long STALL_MILLIS = 8000;
 
     private static final Backoff BACKOFF = new Backoff(20, 1000);
@@ -58,6 +59,27 @@ final class LetterScan {
         this.tickets = tickets;
         this.progressMillis = nowMillis;
         queue.deadSources().forEach(source -> parts.put(source.partition(), new Part(source, nowMillis)));
+    }
+
+    /// Leaves out all other partitions and all later letters, unless the list is empty.
+    void restrictTo(List<LetterState.Place> ends) {
+        if (!ends.isEmpty()) {
+            var offsets =
+                    ends.stream().collect(Collectors.toMap(LetterState.Place::partition, LetterState.Place::offset));
+            parts.forEach((partition, part) -> part.end = offsets.getOrDefault(partition, 0L));
+        }
+    }
+
+    /// Returns the ends of the partitions that the scan has not finished.
+    List<LetterState.Place> unfinished() {
+        return parts.values().stream()
+                .filter(part -> part.next < part.end)
+                .map(part -> new LetterState.Place(part.counted.source().partition(), part.end))
+                .toList();
+    }
+
+    long goal() {
+        return goal;
     }
 
     private static long firstUnkicked(Source source) {
@@ -136,7 +158,11 @@ final class LetterScan {
             case Offer.Records records when RequestChecks.answers(demand, records) -> count(part, records, changes);
             case Offer.Records _ -> later(part, "a leader sent an invalid offer", changes);
             case Offer.Failed(var why, var _) -> later(part, RequestChecks.cut(why), changes);
-            case Offer.Truncated _ -> {
+            case Offer.Truncated truncated -> {
+                Letters.shorten(part.counted.source(), truncated, changes);
+                found -= part.counted.letters();
+                part.counted = new Counted(part.counted.source(), 0, 0);
+                part.next = part.from;
                 // The feed moves the cursor back, which starts a new scan.
                 queue.feed().restart(part.counted.source(), changes);
                 later(part, "a partition was truncated", changes);

@@ -4,31 +4,50 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The stored facts about a queue's dead letters that belong to no cursor.
 ///
 /// @param counted whether [QueueMeta#letters] is known to agree with the dead topic's log
 /// @param former the first unfinished offsets in partitions of former dead topics, the oldest first
-public record LetterState(boolean counted, List<Former> former) {
-    public static final LetterState NONE = new LetterState(false, List.of());
+/// @param owed applies while [QueueMeta#kicks] is positive
+/// @param redriver the caller of the latest redrive, whose present rights the movers use
+public record LetterState(boolean counted, List<Place> former, Owed owed, Optional<Configurer> redriver) {
+    public static final LetterState NONE = new LetterState(false, List.of(), Owed.ANYWHERE, Optional.empty());
 
-    private static final int FORMER_MAX = 1024;
+    private static final int PLACES_MAX = 1024;
 
-    public record Former(TopicPartition partition, long offset) {}
+    public record Place(TopicPartition partition, long offset) {}
+
+    /// Describes the letters that a kick has promised and no scan has located yet.
+    ///
+    /// @param ends the letters lie before these offsets; empty if they may lie anywhere
+    public record Owed(boolean redrives, List<Place> ends) {
+        static final Owed ANYWHERE = new Owed(false, List.of());
+
+        public Owed {
+            ends = ends.size() > PLACES_MAX ? List.of() : List.copyOf(ends);
+        }
+    }
 
     public LetterState {
         former = List.copyOf(former);
     }
 
     LetterState withCounted(boolean isCounted) {
-        return new LetterState(isCounted, former);
+        return new LetterState(isCounted, former, owed, redriver);
+    }
+
+    LetterState afterKick(Owed rest, Optional<Configurer> caller) {
+        return new LetterState(counted, former, rest, caller.or(() -> redriver));
     }
 
     LetterState remembering(TopicPartition partition, long offset) {
         var latest = new ArrayList<>(former);
         latest.removeIf(each -> each.partition().equals(partition));
-        latest.add(new Former(partition, offset));
-        return new LetterState(counted, latest.subList(Math.max(0, latest.size() - FORMER_MAX), latest.size()));
+        latest.add(new Place(partition, offset));
+        return new LetterState(
+                counted, latest.subList(Math.max(0, latest.size() - PLACES_MAX), latest.size()), owed, redriver);
     }
 
     /// Returns where the queue begins in a dead topic that is set. Unless the queue has had that topic before, the

@@ -6,7 +6,7 @@ import java.util.Optional;
 /// Decides how far a queue reads its dead topic: up to the [KickRange] of each partition. Below feature level 4 all
 /// partitions share one count instead, [QueueMeta#kicks].
 final class Letters {
-    /// A partition has at most this many redriven letters open.
+    /// A partition has at most this many redriven letters in slots. Those that meet an obstacle are parked.
     private static final int REDRIVEN_MAX = 2000;
 
     private static final Death REDRIVEN = new Death(Death.Cause.REDRIVEN, "");
@@ -67,10 +67,32 @@ final class Letters {
         boolean trims =
                 offer instanceof Offer.Records records && records.logStart().value() > source.offset();
         if (trims && range.letters() > 0) {
-            source.store(cursor.with(new KickRange(range.end(), range.letters(), range.redrives(), true)), changes);
+            source.store(
+                    cursor.with(new KickRange(range.end(), range.letters(), range.redrives(), true, range.truncated())),
+                    changes);
+        } else if (offer instanceof Offer.Truncated truncated) {
+            shorten(source, truncated, changes);
         }
         if (trims || offer instanceof Offer.Truncated || cursor.unresolved().isPresent()) {
             queue.kicks().recount(changes);
+        }
+    }
+
+    /// Ends a kick at a truncation, because new letters will reuse the offsets after it.
+    static void shorten(Source source, Offer.Truncated truncated, Changes changes) {
+        var range = source.cursor().kick();
+        long end = truncated.end().value();
+        if (end < range.end()) {
+            source.store(
+                    source.cursor().with(new KickRange(end, range.letters(), range.redrives(), range.trimmed(), true)),
+                    changes);
+        }
+    }
+
+    /// Cancels the part of a kick that has no range yet, which would otherwise hit the letters at the new position.
+    void sought(Source source, Changes changes) {
+        if (source.ofDeadTopic() && queue.hasControls() && queue.meta().kicks() > 0) {
+            store(queue.meta().letters() + queue.meta().kicks(), 0, changes);
         }
     }
 
@@ -96,7 +118,11 @@ final class Letters {
         var old = source.cursor().kick();
         if (more.letters() > 0 || (redrives && old.letters() > 0)) {
             var range = new KickRange(
-                    Math.max(old.end(), more.end()), old.letters() + more.letters(), redrives, old.trimmed());
+                    Math.max(old.end(), more.end()),
+                    old.letters() + more.letters(),
+                    redrives,
+                    old.trimmed(),
+                    old.truncated());
             source.store(source.cursor().with(range), changes);
             queue.feed().restart(source, changes);
             mayHaveRanges = true;
@@ -154,7 +180,7 @@ final class Letters {
         while (source.cursor().kick().redrives() && !ahead.isEmpty()) {
             var run = ahead.first(source);
             long room = Math.min(REDRIVEN_MAX, Math.ceilDiv(queue.room(), 2))
-                    - source.backlog().dying();
+                    - (source.backlog().dying() - source.pages().backlog().dying());
             int count = (int) Math.min(Math.min(run.count(), lettersLeft(source)), room);
             if (count <= 0) {
                 return;
@@ -182,10 +208,11 @@ final class Letters {
         long missing = range.letters() - lettersLeft(source);
         if (missing > 0) {
             var cause = range.trimmed() ? Totals.Kind.GONE_BY_RETENTION : Totals.Kind.GONE_BY_COMPACTION;
-            if (source.lookahead()
-                    .end()
-                    .filter(end -> end.value() < range.end())
-                    .isPresent()) {
+            if (range.truncated()
+                    || source.lookahead()
+                            .end()
+                            .filter(end -> end.value() < range.end())
+                            .isPresent()) {
                 cause = Totals.Kind.GONE_BY_TRUNCATION;
             }
             source.store(source.cursor().with(range.minus(missing)).counting(Totals.Kind.SKIPPED, -missing), changes);

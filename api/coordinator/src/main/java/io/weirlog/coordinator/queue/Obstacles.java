@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /// Tracks what holds up the dying and kicked jobs of one queue. Kept in memory only: movers and workers soon report to
 /// a new coordinator.
 final class Obstacles {
-    static final String NO_RECEIVER = "no present worker takes jobs from the dead topic, where kicked jobs lie";
+    private static final String NO_RECEIVER = "no present worker takes jobs from the dead topic, where kicked jobs lie";
 
     /// A worker without a job and without a waiting take counts as present for this time after its last take.
     static final long PRESENT_MILLIS = 5000;
@@ -61,7 +61,7 @@ final class Obstacles {
     }
 
     /// Whether the queue has workers, and none of them can get kicked jobs.
-    boolean lacksReceiver() {
+    private boolean lacksReceiver() {
         return hasWorker(false) && !hasWorker(true);
     }
 

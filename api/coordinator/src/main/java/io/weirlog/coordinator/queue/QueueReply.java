@@ -45,14 +45,19 @@ public sealed interface QueueReply {
     record Dying(List<DyingRange> ranges) implements QueueReply {}
 
     /// @param user the creator of the queue
-    record DyingRange(String queue, String user, QueueSettings settings, LeasedRange range, Death death) {
+    record DyingRange(
+            String queue,
+            String user,
+            QueueSettings settings,
+            LeasedRange range,
+            Death death,
+            Optional<Configurer> redriver) {
         public String deadTopic() {
             return settings.deadTopic().orElseThrow();
         }
 
-        /// The creator answers for topics that were configured below feature level 4.
         public Configurer configurer(String topic) {
-            return settings.configurers().getOrDefault(topic, Configurer.named(user));
+            return Configurer.of(topic, settings, user);
         }
     }
 

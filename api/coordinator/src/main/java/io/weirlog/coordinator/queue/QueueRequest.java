@@ -83,10 +83,14 @@ public sealed interface QueueRequest {
 
     /// Lets the queue read up to `count` more of its dead letters, as new jobs. Replies [QueueReply.Kicked].
     ///
-    /// @param redrives whether the letters are appended to their original topics instead
-    record Kick(String queue, UUID request, long count, boolean redrives) implements ToQueue {
+    /// @param redriver present if this client has the letters appended to their original topics instead
+    record Kick(String queue, UUID request, long count, Optional<Configurer> redriver) implements ToQueue {
         public Kick(String queue, UUID request, long count) {
-            this(queue, request, count, false);
+            this(queue, request, count, Optional.empty());
+        }
+
+        boolean redrives() {
+            return redriver.isPresent();
         }
     }
 

@@ -68,7 +68,17 @@ final class RequestChecks {
                 seek.starts().values().forEach(this::start);
                 seek.others().ifPresent(this::start);
             }
-            case QueueRequest.Kick kick -> positive("the number of jobs to kick", kick.count());
+            case QueueRequest.Kick kick -> {
+                positive("the number of jobs to kick", kick.count());
+                within(
+                        "the length of the caller's name and roles",
+                        kick.redriver().stream()
+                                .flatMap(Configurer::texts)
+                                .mapToLong(String::length)
+                                .sum(),
+                        0,
+                        QueueLimits.CONFIGURER_CHARS_MAX);
+            }
             case QueueRequest.Control control -> action(control.action());
             case QueueRequest.Take take -> {
                 within("the length of a worker's name", take.holder().length(), 0, QueueLimits.HOLDER_CHARS_MAX);

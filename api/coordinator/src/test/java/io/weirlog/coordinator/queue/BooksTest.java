@@ -162,7 +162,7 @@ class BooksTest {
         bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.DropJob(bench.dead.id, new Offset(1))));
         bench.ask(new QueueRequest.Seek(
                 QUEUE, bench.id(), Map.of(bench.dead.id, new Start.At(Offset.ZERO)), Optional.empty()));
-        bench.ask(new QueueRequest.Kick(QUEUE, bench.id(), 99, true));
+        bench.ask(new QueueRequest.Kick(QUEUE, bench.id(), 99, Optional.of(SimOperator.CLIENT)));
         var queue = bench.describe();
         assertEquals(2, queue.backlog().dying());
         assertEquals(1, queue.totals().goneBy().operator());

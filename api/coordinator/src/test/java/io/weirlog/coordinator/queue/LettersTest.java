@@ -5,11 +5,16 @@ import static io.weirlog.coordinator.queue.QueueBench.put;
 import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.QueueRequest.Action;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +45,10 @@ class LettersTest {
 
     private QueueRequest kicking(long count) {
         return new QueueRequest.Kick(QUEUE, bench.id(), count);
+    }
+
+    private QueueRequest redriving(long count) {
+        return new QueueRequest.Kick(QUEUE, bench.id(), count, Optional.of(SimOperator.CLIENT));
     }
 
     private long kicked(QueueRequest kick) {
@@ -107,17 +116,116 @@ class LettersTest {
         assertFigures(1, 1, 0);
     }
 
-    @Test
-    void aKickThatCannotCountIsRefusedAndChangesNothing() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKickOutlastsASilentLeaderAndAFailover(boolean redrives) {
         bench.raise();
         bench.silent.add(bench.dead);
-        var kick = bench.send(kicking(99));
+        var kicks = Stream.generate(() -> bench.send(redrives ? redriving(1) : kicking(1)))
+                .limit(20)
+                .toList();
         bench.pass(LetterScan.STALL_MILLIS);
-        assertEquals(
-                QueueError.BUSY,
-                assertInstanceOf(QueueReply.Refused.class, bench.reply(kick).orElseThrow())
-                        .error());
+        for (int i = 0; i < kicks.size(); i++) {
+            assertEquals(Optional.of(new QueueReply.Kicked(i < 10 ? 1 : 0)), bench.reply(kicks.get(i)));
+        }
+        assertFigures(0, 10, 0);
+
+        bench.silent.clear();
+        bench.reload();
+        if (redrives) {
+            assertEquals(Death.Cause.REDRIVEN, move(bench.mail));
+        }
+        assertEquals(redrives ? "mail 10-20" : "dead 0-10", bench.text(bench.take(99)));
+        assertFigures(0, 10, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobThatDiesAgainDoesNotUseUpTheKickOfASilentPartition(boolean kicksAtLevel3) {
+        var other = bench.topics.addPartition("dead");
+        bench.announceTopics();
+        put(bench.mail, 1);
+        bench.settle(bench.take(1).getFirst().settle(new Verdict.Bury("")));
+        move(other);
+        bench.silent.add(bench.dead);
+        if (!kicksAtLevel3) {
+            bench.raise();
+        }
+        var kick = bench.send(kicking(99));
+        bench.raise();
+        bench.pass(LetterScan.STALL_MILLIS);
+        assertEquals(Optional.of(new QueueReply.Kicked(11)), bench.reply(kick));
+
+        bench.settle(bench.take(1).getFirst().settle(new Verdict.Bury("")));
+        move(other);
+        bench.pass(60_000);
+        assertEquals(List.of(), bench.take(99));
+        bench.silent.clear();
+        bench.pass(60_000);
+        assertEquals("dead 0-10", bench.text(bench.take(99)));
+        assertFigures(1, 10, 0);
+    }
+
+    @Test
+    void aSeekEndsAKickThatIsStillCounting() {
+        bench.raise();
+        bench.silent.add(bench.dead);
+        bench.send(kicking(99));
+        bench.pass(LetterScan.STALL_MILLIS);
+        bench.silent.clear();
+        bench.ask(new QueueRequest.Seek(QUEUE, bench.id(), Map.of(bench.dead.id, Start.EARLIEST), Optional.empty()));
+        bench.pass(60_000);
         assertFigures(10, 0, 0);
+    }
+
+    @Test
+    void aTruncationShortensAKick() {
+        bench.raise();
+        assertEquals(10, kicked(kicking(99)));
+        bench.dead.elect(4, 0);
+        bench.pass(5000);
+        bury(bench.take(1).getFirst());
+        bench.pass(5000);
+        assertEquals("dead 1-4", bench.text(bench.take(99)));
+        assertEquals(6, bench.describe().totals().goneBy().truncation());
+        assertFigures(1, 3, 6);
+    }
+
+    @Test
+    void aRedriveLeavesOutADroppedLetter() {
+        bench.raise();
+        assertEquals(10, kicked(kicking(99)));
+        var drop = new Action.DropJob(bench.dead.id, new Offset(9));
+        assertEquals(new QueueReply.Controlled(1), bench.ask(new QueueRequest.Control(QUEUE, bench.id(), drop)));
+        kicked(redriving(99));
+        move(bench.mail);
+        assertFigures(0, 9, 1);
+    }
+
+    @Test
+    void lettersThatCannotBeRedrivenHoldUpNoOthers() {
+        put(bench.dead, 4990);
+        bench.raise();
+        assertEquals(5000, kicked(redriving(Long.MAX_VALUE)));
+        for (int turn = 0; turn < 20; turn++) {
+            var dying = (QueueReply.Dying) bench.ask(new QueueRequest.TakeDying(500, 1 << 20, 0, 1000));
+            dying.ranges()
+                    .forEach(one -> bench.settle(one.range().settle(new Verdict.Retry(OptionalLong.of(5000), ""))));
+        }
+        assertEquals(5000, bench.describe().backlog().dying());
+        assertEquals(0, kicked(kicking(1)));
+    }
+
+    @Test
+    void aMillionLettersAreKickedWithAFewRecords() {
+        for (int batch = 0; batch < 1000; batch++) {
+            put(bench.dead, 1000);
+        }
+        bench.raise();
+        int records = bench.log.size();
+        assertEquals(1_000_010, kicked(kicking(Long.MAX_VALUE)));
+        assertTrue(bench.log.size() - records < 10);
+        assertFigures(0, 1_000_010, 0);
     }
 
     @Test
@@ -131,9 +239,9 @@ class LettersTest {
         assertEquals(
                 Obstacle.Kind.NO_RECEIVER,
                 bench.describe().obstacles().getFirst().kind());
-        assertEquals(QueueError.INVALID_REQUEST, bench.error(kicking(99)));
+        assertEquals(2, kicked(kicking(2)), "a worker for these may start later");
 
-        assertEquals(10, kicked(new QueueRequest.Kick(QUEUE, bench.id(), 99, true)));
+        assertEquals(10, kicked(redriving(99)));
         assertEquals(List.of(), bench.take(99));
         assertEquals(Death.Cause.REDRIVEN, move(bench.mail));
         assertEquals("mail 10-20", bench.text(bench.ranges(take)));

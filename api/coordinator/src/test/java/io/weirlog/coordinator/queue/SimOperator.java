@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 
 /// Produces jobs, administers the queues, and causes the faults of topics.
 final class SimOperator {
+    static final Configurer CLIENT = new Configurer("ann", Configurer.Login.USER, List.of(), "");
     static final List<String> TOPICS = List.of("mail", "urgent", "dead");
     /// A cursor remembers four epochs, and locates a truncation exactly within them.
     private static final int EPOCH_MAX = 3;
@@ -138,11 +139,18 @@ final class SimOperator {
 
     private void kick() {
         boolean redrives = random.nextInt(3) == 0;
-        sim.call(new QueueRequest.Kick(sim.any(sim.queues), sim.newId(), random.nextInt(1, 8), redrives), 0, reply -> {
-            if (reply instanceof QueueReply.Kicked(var count) && count > 0) {
-                sim.count(redrives ? "letters redriven" : "letters kicked");
-            }
-        });
+        sim.call(
+                new QueueRequest.Kick(
+                        sim.any(sim.queues),
+                        sim.newId(),
+                        random.nextInt(1, 8),
+                        Optional.of(CLIENT).filter(_ -> redrives)),
+                0,
+                reply -> {
+                    if (reply instanceof QueueReply.Kicked(var count) && count > 0) {
+                        sim.count(redrives ? "letters redriven" : "letters kicked");
+                    }
+                });
     }
 
     private void recreateQueue() {

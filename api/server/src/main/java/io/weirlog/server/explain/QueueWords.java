@@ -174,7 +174,7 @@ final class QueueWords {
         var remedy = switch (obstacle.getKind()) {
             case KIND_TOO_LARGE -> "Raise max.message.bytes of that topic, or drop the job.";
             case KIND_FORBIDDEN ->
-                "Give the right back, or let a user who has it set --dead-topic again with weirlog queue alter.";
+                "Give the right back, or let a user who has it set --dead-topic again, or repeat the redrive.";
             case KIND_FULL -> "Raise the quota, or free disk space.";
             case KIND_KEY_REQUIRED -> "Set cleanup.policy=delete on that topic, or drop the job.";
             case KIND_UNREADABLE -> "Repair the job's partition, or drop the job.";

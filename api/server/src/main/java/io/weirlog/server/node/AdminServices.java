@@ -33,7 +33,7 @@ final class AdminServices implements BrokerPart {
     private final MoveRate moveRate;
     private final PendingSwitchOffs switchOffs;
 
-    /// @param others the other parts' services for clients, which checkpoints and restores call
+    /// @param others the other parts' services that checkpoints and restores call
     AdminServices(BrokerContext broker, StatusServices status, List<ServerServiceDefinition> others)
             throws NodeStartException {
         var topics = broker.topics;

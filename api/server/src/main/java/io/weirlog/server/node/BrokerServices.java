@@ -14,6 +14,7 @@ import io.weirlog.server.recovery.BrokerRecovery;
 import io.weirlog.server.relay.CallerHeader;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.status.NodeApi;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
@@ -47,8 +48,9 @@ final class BrokerServices implements AutoCloseable {
             data = new DataServices(context);
             coordinators = new CoordinatorServices(context, data);
             status = new StatusServices(context, data, coordinators, dependencies.node());
-            var admin = new AdminServices(
-                    context, status, all(List.of(data, coordinators, status), BrokerPart::forClients));
+            var backupServices = new ArrayList<>(all(List.of(data, coordinators, status), BrokerPart::forClients));
+            backupServices.add(coordinators.queues.backupDefinition());
+            var admin = new AdminServices(context, status, backupServices);
             parts = List.of(data, coordinators, status, admin);
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();

@@ -6,16 +6,26 @@ import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.server.QuotaProblems;
 import io.weirlog.v1.Problem;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// The quotas on stored bytes that have no room, as this broker knows them. Thread-safe. While there is none, an
 /// append pays for reading one field.
 public final class StorageQuotas {
+    private static final int LETTER_FACTOR = 2;
+
     private volatile List<Full> full = List.of();
+    /// The use of each full quota when this broker first saw it full.
+    private volatile Map<TopicLimit, Long> firstUsedBytes = Map.of();
 
     public record Full(TopicLimit limit, long usedBytes) {}
 
     public void set(List<Full> newFull) {
+        var before = firstUsedBytes;
+        firstUsedBytes = newFull.stream()
+                .collect(Collectors.toMap(Full::limit, one -> before.getOrDefault(one.limit(), one.usedBytes())));
         full = List.copyOf(newFull);
     }
 
@@ -33,12 +43,25 @@ public final class StorageQuotas {
 
     /// Empty if the topic has room.
     public Optional<Problem> problem(String topic) {
-        return problem(topic, 0);
+        return problem(topic, _ -> true);
     }
 
-    /// Counts only the full quotas that are used at least `factor` times.
-    public Optional<Problem> problem(String topic, int factor) {
-        return refusal(topic, factor)
+    /// Empty if the topic has room for dead letters, which may fill a quota twice.
+    ///
+    /// @param trimmed the job's topic, if it frees no room until the job is copied. A quota that covers it may have
+    ///     been far exceeded from the start, so letters may then double that first use.
+    public Optional<Problem> letterProblem(String topic, Optional<String> trimmed) {
+        return problem(topic, one -> {
+            long first = trimmed.filter(one.limit().topics()::includes).isPresent()
+                    ? firstUsedBytes.getOrDefault(one.limit(), 0L)
+                    : 0;
+            return one.usedBytes() / LETTER_FACTOR
+                    >= Math.max(first, one.limit().max());
+        });
+    }
+
+    private Optional<Problem> problem(String topic, Predicate<Full> refuses) {
+        return refusal(topic, refuses)
                 .map(one -> QuotaProblems.storedBytes(topic, one.pattern(), one.usedBytes(), one.maxBytes()));
     }
 
@@ -47,18 +70,16 @@ public final class StorageQuotas {
         return append.peer().isEmpty()
                         && isCheckedAtOrigin(append.transactionalId().orElse(""))
                 ? Optional.empty()
-                : refusal(batch.topic(), 0).map(refusal -> refusal);
+                : refusal(batch.topic(), _ -> true).map(refusal -> refusal);
     }
 
-    private Optional<AppendRefusal.QuotaFull> refusal(String topic, int factor) {
+    private Optional<AppendRefusal.QuotaFull> refusal(String topic, Predicate<Full> refuses) {
         var known = full;
         if (known.isEmpty()) {
             return Optional.empty();
         }
         return known.stream()
-                .filter(one -> one.limit().topics().includes(topic)
-                        && (factor == 0
-                                || one.usedBytes() / factor >= one.limit().max()))
+                .filter(one -> one.limit().topics().includes(topic) && refuses.test(one))
                 .findFirst()
                 .map(one -> new AppendRefusal.QuotaFull(
                         one.limit().topics().pattern(),

@@ -12,26 +12,40 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Encodes the parts of a queue's records that concern dead letters. Empty parts add no bytes.
 public final class LetterCodec {
     private LetterCodec() {}
 
     static void add(LetterState state, QueueMetaRecord.Builder record) {
-        record.setLettersCounted(state.counted());
-        for (var each : state.former()) {
-            record.addFormerPositionsBuilder()
-                    .setPartition(SlotCodec.value(each.partition()))
-                    .setOffset(each.offset());
-        }
+        record.setLettersCounted(state.counted()).setOwedRedrives(state.owed().redrives());
+        state.former().forEach(each -> record.addFormerPositions(position(each)));
+        state.owed().ends().forEach(each -> record.addOwedEnds(position(each)));
+        state.redriver().ifPresent(who -> record.setRedriver(value(who)));
+    }
+
+    private static QueueMetaRecord.LetterPosition.Builder position(LetterState.Place place) {
+        return QueueMetaRecord.LetterPosition.newBuilder()
+                .setPartition(SlotCodec.value(place.partition()))
+                .setOffset(place.offset());
     }
 
     static LetterState state(QueueMetaRecord record) throws MalformedRecordException {
-        var former = new ArrayList<LetterState.Former>();
-        for (var each : record.getFormerPositionsList()) {
-            former.add(new LetterState.Former(SlotCodec.partition(each.getPartition()), each.getOffset()));
+        return new LetterState(
+                record.getLettersCounted(),
+                places(record.getFormerPositionsList()),
+                new LetterState.Owed(record.getOwedRedrives(), places(record.getOwedEndsList())),
+                record.hasRedriver() ? Optional.of(configurer(record.getRedriver())) : Optional.empty());
+    }
+
+    private static List<LetterState.Place> places(List<QueueMetaRecord.LetterPosition> positions)
+            throws MalformedRecordException {
+        var places = new ArrayList<LetterState.Place>();
+        for (var each : positions) {
+            places.add(new LetterState.Place(SlotCodec.partition(each.getPartition()), each.getOffset()));
         }
-        return new LetterState(record.getLettersCounted(), former);
+        return places;
     }
 
     static void add(KickRange kick, QueueCursorRecord.Builder record) {
@@ -40,18 +54,24 @@ public final class LetterCodec {
                     .setEndOffset(kick.end())
                     .setLetters(kick.letters())
                     .setRedrives(kick.redrives())
-                    .setTrimmed(kick.trimmed());
+                    .setTrimmed(kick.trimmed())
+                    .setTruncated(kick.truncated());
         }
     }
 
     static KickRange kick(QueueCursorRecord.Kick kick) {
         return kick.getLetters() > 0
-                ? new KickRange(kick.getEndOffset(), kick.getLetters(), kick.getRedrives(), kick.getTrimmed())
+                ? new KickRange(
+                        kick.getEndOffset(),
+                        kick.getLetters(),
+                        kick.getRedrives(),
+                        kick.getTrimmed(),
+                        kick.getTruncated())
                 : KickRange.NONE;
     }
 
     /// Writes each configurer once, with all of its topics.
-    static List<QueueConfigurerRecord> values(Map<String, Configurer> configurers) {
+    public static List<QueueConfigurerRecord> values(Map<String, Configurer> configurers) {
         var records = new LinkedHashMap<Configurer, QueueConfigurerRecord.Builder>();
         configurers.forEach(
                 (topic, who) -> records.computeIfAbsent(who, LetterCodec::value).addTopics(topic));

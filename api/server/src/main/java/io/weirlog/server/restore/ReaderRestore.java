@@ -1,6 +1,8 @@
 package io.weirlog.server.restore;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.internal.v1.ChangeQueueRequest;
+import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.Uuids;
@@ -202,6 +204,36 @@ final class ReaderRestore {
                         .setSettings(settings)
                         .setRequestId(Uuids.bytes(UUID.randomUUID()))
                         .build());
+    }
+
+    /// Restores who answers for the dead letters of the pending topics. No job of these can die before the restore
+    /// ends.
+    ///
+    /// @param withRights whether the users' rights are restored too. Otherwise only their names count.
+    void restoreConfigurers(int featureLevel, boolean withRights) {
+        var deadTopic = reader.getQueueSettings().getDeadTopic();
+        if (!Feature.QUEUE_CONTROLS.isIn(featureLevel)
+                || reader.getQueueConfigurersCount() == 0
+                || describeQueue()
+                        .filter(queue -> queue.getSettings().getDeadTopic().equals(deadTopic))
+                        .isEmpty()) {
+            return;
+        }
+        var names = topics().map(TopicRestore::name).collect(Collectors.toSet());
+        for (var who : reader.getQueueConfigurersList()) {
+            var restored = who.toBuilder()
+                    .setLoggedIn(who.getLoggedIn() && withRights)
+                    .clearTopics()
+                    .addAllTopics(
+                            who.getTopicsList().stream().filter(names::contains).toList());
+            calls.call(
+                    QueueCoordinatorServiceGrpc.getChangeQueueMethod(),
+                    ChangeQueueRequest.newBuilder()
+                            .setQueue(reader.getName())
+                            .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                            .setRestoreConfigurer(restored)
+                            .build());
+        }
     }
 
     /// Leaves out the topics that the queue no longer reads. The position in the dead topic needs feature level 4.

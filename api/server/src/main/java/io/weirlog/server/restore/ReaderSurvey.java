@@ -4,6 +4,8 @@ import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.internal.v1.ChangeQueueRequest;
+import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -33,11 +36,13 @@ import java.util.stream.Stream;
 final class ReaderSurvey {
     private final GroupsServiceGrpc.GroupsServiceBlockingStub groups;
     private final QueueServiceGrpc.QueueServiceBlockingStub queues;
+    private final QueueCoordinatorServiceGrpc.QueueCoordinatorServiceBlockingStub coordinators;
     private final Map<String, PackedReader> found = new ConcurrentSkipListMap<>();
     private volatile Optional<String> failure = Optional.empty();
 
     ReaderSurvey(Channel services, Deadline deadline) {
         groups = GroupsServiceGrpc.newBlockingStub(services).withDeadline(deadline);
+        coordinators = QueueCoordinatorServiceGrpc.newBlockingStub(services).withDeadline(deadline);
         queues = QueueServiceGrpc.newBlockingStub(services).withDeadline(deadline);
     }
 
@@ -145,6 +150,16 @@ final class ReaderSurvey {
                 .setName(name)
                 .setQueueSettings(queue.getSettings())
                 .addAllQueueTopics(queue.getSummary().getTopicsList());
+        // Only a coordinator at feature level 4 keeps the books, and knows this request.
+        if (queue.getSummary().getFigures().hasGoneBy()
+                && !queue.getSettings().getDeadTopic().isEmpty()) {
+            var request = ChangeQueueRequest.newBuilder()
+                    .setQueue(name)
+                    .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                    .setReadConfigurers(true);
+            reader.addAllQueueConfigurers(
+                    coordinators.changeQueue(request.build()).getConfigurersList());
+        }
         for (var partition : queue.getPartitionsList()) {
 
             reader.addPositionsBuilder()

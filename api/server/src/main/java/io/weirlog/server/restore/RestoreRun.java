@@ -147,6 +147,9 @@ final class RestoreRun {
                         && reader.attempt(() -> {
                             if (!plan.source().isOwn()) {
                                 reader.createQueue(context.image(), this::note);
+                                reader.restoreConfigurers(
+                                        context.image().featureLevel(),
+                                        plan.entries().isPresent());
                             }
                             reader.seekQueue(context.image().featureLevel());
                         }));

@@ -167,7 +167,11 @@ class QueueRecordCodecTest {
         var settings = QueueSettings.DEFAULT.toBuilder()
                 .configurers(Map.of("a", ann, "b", ann))
                 .build();
-        var state = new LetterState(true, List.of(new LetterState.Former(PARTITION, 3)));
+        var state = new LetterState(
+                true,
+                List.of(new LetterState.Place(PARTITION, 3)),
+                new LetterState.Owed(true, List.of(new LetterState.Place(PARTITION, 8))),
+                Optional.of(ann));
         var span = new Slot.Span(PARTITION, 2, 3, 4, new LeaderEpoch(5), 6, 7, 0);
         var redriven = Optional.of(new Death(Death.Cause.REDRIVEN, ""));
         for (var record : List.of(
@@ -177,7 +181,7 @@ class QueueRecordCodecTest {
             var encoded = QueueRecordCodec.encode(record);
             assertEquals(record, QueueRecordCodec.decode(encoded.key(), encoded.value()));
         }
-        var kick = new KickRange(9, 2, true, true);
+        var kick = new KickRange(9, 2, true, true, true);
         var cursor = QueueCursorRecord.newBuilder();
         LetterCodec.add(kick, cursor);
         assertEquals(kick, LetterCodec.kick(cursor.getKick()));

@@ -39,13 +39,13 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /// One store with the helpers that tests of restores share.
-record RestoreScene(Path root) {
+public record RestoreScene(Path root) {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
-    static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true", "retention.ms", "-1");
+    public static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true", "retention.ms", "-1");
     static final Map<String, String> COMPACTED =
             Map.of("remote.storage.enable", "true", "cleanup.policy", "compact,delete");
 
-    NodeSetup archiving(NodeSetup setup) {
+    public NodeSetup archiving(NodeSetup setup) {
         return setup.with(ConfigKeys.ARCHIVE_URL, root.toString())
                 .with(ConfigKeys.ARCHIVE_INTERVAL_MS, "50")
                 .with(ConfigKeys.ARCHIVE_CHECKPOINT_INTERVAL_MS, "200");
@@ -76,6 +76,10 @@ record RestoreScene(Path root) {
         awaitBackup(node.client(), topic);
     }
 
+    public String backupName(WeirlogClient client) {
+        return backupOf(client).name();
+    }
+
     /// Waits for the cluster's first checkpoint.
     BackupFolder backupOf(WeirlogClient client) {
         var names = new ArrayList<String>();
@@ -93,7 +97,7 @@ record RestoreScene(Path root) {
     }
 
     /// Waits until the checkpoints that a restore reads have all records of these topics, and the current offsets.
-    void awaitBackup(WeirlogClient client, String... topics) throws IOException {
+    public void awaitBackup(WeirlogClient client, String... topics) throws IOException {
         var backup = backupOf(client);
         for (var topic : topics) {
             await("the upload of " + topic, () -> {
@@ -132,11 +136,11 @@ record RestoreScene(Path root) {
         });
     }
 
-    static RestoreReport restore(WeirlogClient client, RestoreOptions options) {
+    public static RestoreReport restore(WeirlogClient client, RestoreOptions options) {
         return client.backups().restore(options, TIMEOUT, _ -> {});
     }
 
-    static void write(WeirlogClient client, String topic, int partition, int count) {
+    public static void write(WeirlogClient client, String topic, int partition, int count) {
         try (var producer = client.producer()) {
             for (int i = 0; i < count; i++) {
                 producer.send(ProducerRecord.of(topic, "key " + i, "value " + i).toPartition(partition))

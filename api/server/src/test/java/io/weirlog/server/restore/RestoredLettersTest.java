@@ -5,15 +5,18 @@ import static io.weirlog.server.restore.RestoreScene.restore;
 import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.KickQueueRequest;
+import io.weirlog.v1.PutRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +49,34 @@ class RestoredLettersTest {
             buryFourAndFinishTwo(node);
             node.client().admin().deleteTopic("dead");
             restoreAndKick(node, RestoreOptions.deletedTopic("dead"));
+        }
+    }
+
+    @Test
+    void aLetterAboveTheSizeLimitIsRestoredFetchedAndRedriven() throws Exception {
+        try (var node = scene.startNode("one")) {
+            node.create("mail", 1, TIERED);
+            node.create("dead", 1, TIERED);
+            var queue = new TestQueue(node.channel, "mail")
+                    .create(TestQueue.settings().setDeadTopic("dead"));
+            var bytes = new byte[1_048_400];
+            new Random(1).nextBytes(bytes);
+            var put = PutRequest.newBuilder().setTopic("mail");
+            put.addRecordsBuilder().setValue(ByteString.copyFrom(bytes));
+            queue.stub().put(put.build());
+            queue.settle(JobOutcome.JOB_OUTCOME_BURY, queue.take(1));
+            await(() -> queue.figures().getDead() == 1);
+            scene.awaitBackup(node.client(), "dead");
+            node.client().admin().deleteTopic("dead");
+
+            assertEquals(
+                    List.of(),
+                    restore(node.client(), RestoreOptions.deletedTopic("dead")).problems());
+            assertEquals(1, RestoreScene.records(node.client(), "dead").size());
+            assertEquals(1, node.client().queues().redrive("mail", 9));
+            assertEquals(
+                    ByteString.copyFrom(bytes),
+                    queue.take(1).getFirst().getRecord().getValue());
         }
     }
 

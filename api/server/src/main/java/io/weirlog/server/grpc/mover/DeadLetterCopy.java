@@ -44,9 +44,6 @@ final class DeadLetterCopy {
     /// The limit on decompressed records in memory. A single record may exceed it.
     static final int BYTES_MAX = 1 << 20;
 
-    /// Letters may fill a quota on stored bytes this many times. Without a bound, kicks could fill the disk.
-    private static final int QUOTA_FACTOR = 2;
-
     private static final Verdict LATER = new Verdict.Retry(OptionalLong.of(5_000), "");
     private static final Verdict NEXT_TURN = new Verdict.Retry(OptionalLong.of(0), "");
 
@@ -91,10 +88,9 @@ final class DeadLetterCopy {
         } else if (dying.death().cause() == Death.Cause.REDRIVEN) {
             read(range, letter -> redrive(dying, letter));
         } else if (isAllowed(dying, source.get().name())) {
-            // A topic whose retention follows the queue frees no room until the job is copied.
-            var full = shared.quotas()
-                    .problem(dying.deadTopic(), QUOTA_FACTOR)
-                    .filter(_ -> !QueueRetention.queueOf(source.get()).equals(dying.queue()));
+            var trimmed = source.filter(topic -> QueueRetention.queueOf(topic).equals(dying.queue()))
+                    .map(TopicImage::name);
+            var full = shared.quotas().letterProblem(dying.deadTopic(), trimmed);
             target(dying.deadTopic(), range.partition().partition(), full, later)
                     .ifPresent(id -> read(
                             range,
@@ -115,21 +111,26 @@ final class DeadLetterCopy {
         return refusal.isEmpty();
     }
 
-    /// Clients can write letters too. The caller of a redrive was authorized only for the queue's topics.
+    /// Clients can write letters too, and can add topics to the queue after the redrive was authorized.
     private void redrive(QueueReply.DyingRange dying, ConsumedRecord letter) {
         var job = DeadLetter.redriven(dying, letter);
         var later = job.receipt().settle(LATER);
         var topic = DeadLetter.originTopic(letter);
         bytesLeft -= job.bytes();
-        if (dying.settings().topics().containsKey(topic)) {
-            target(topic, DeadLetter.originPartition(letter), shared.quotas().problem(topic), later)
-                    .ifPresent(id ->
-                            letters.computeIfAbsent(id, _ -> new ArrayList<>()).add(job));
-        } else {
+        if (!dying.settings().topics().containsKey(topic)) {
             postpone(
                     later,
                     Kind.NO_ORIGIN,
                     "the header weirlog.dead.topic of a redriven letter names no topic of the queue");
+            return;
+        }
+        var refusal = shared.rights().redriveRefusal(dying.redriver().orElseThrow(), dying.deadTopic(), topic);
+        if (refusal.isPresent()) {
+            postpone(later, Kind.FORBIDDEN, refusal.get());
+        } else {
+            target(topic, DeadLetter.originPartition(letter), shared.quotas().problem(topic), later)
+                    .ifPresent(id ->
+                            letters.computeIfAbsent(id, _ -> new ArrayList<>()).add(job));
         }
     }
 

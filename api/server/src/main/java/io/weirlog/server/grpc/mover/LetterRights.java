@@ -64,6 +64,15 @@ public final class LetterRights {
                 : Optional.empty();
     }
 
+    /// Returns why letters of `deadTopic` must not be appended to `topic`.
+    Optional<String> redriveRefusal(Configurer who, String deadTopic, String topic) {
+        var client = client(who);
+        return may(client, Operation.READ, deadTopic) && may(client, Operation.WRITE, topic)
+                ? Optional.empty()
+                : Optional.of("user '%s', who asked for the redrive, may not read topic '%s' or not write topic '%s'"
+                        .formatted(who.user(), deadTopic, topic));
+    }
+
     private boolean may(ClientIdentity client, Operation operation, String topic) {
         return authorizer.permits(client, operation, ResourceType.TOPIC, topic);
     }

@@ -8,10 +8,13 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.auth.CallRights;
+import io.weirlog.server.grpc.mover.LetterRights;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeaseMessages;
+import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.ControlQueueRequest;
 import io.weirlog.v1.ControlQueueResponse;
 import io.weirlog.v1.DescribeQueueResponse;
@@ -44,12 +47,15 @@ final class QueueControls {
 
     CompletableFuture<ControlQueueResponse> control(ControlQueueRequest request) {
         var rights = CallRights.current();
+        var caller = LetterCodec.value(
+                LetterRights.configurer(RequestOrigin.current().client()));
         // A pause must not depend on the controllers, so they are asked only before a refusal.
         CompletableFuture<?> level = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
                 ? CompletableFuture.completedFuture(true)
                 : topics.newest().thenRun(() -> requireLevel(topics.image()));
         return level.thenCompose(_ -> change(request, rights))
-                .thenCompose(change -> calls.call(QueueRpcs.CHANGE, change.build()))
+                .thenCompose(change -> calls.call(
+                        QueueRpcs.CHANGE, change.setConfigurer(caller).build()))
                 .thenApply(done -> ControlQueueResponse.newBuilder()
                         .setJobs(done.getJobs())
                         .setCoordinator(done.getCoordinator())

@@ -1,8 +1,10 @@
 package io.weirlog.server.grpc.queue;
 
+import com.google.common.collect.Maps;
 import io.grpc.MethodDescriptor;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.Configurer;
 import io.weirlog.coordinator.queue.QueueReply;
 import io.weirlog.coordinator.queue.QueueRequest;
 import io.weirlog.coordinator.queue.QueueRequest.Action;
@@ -28,6 +30,7 @@ import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.storage.v1.QueueConfigurerRecord;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
@@ -43,6 +46,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// Defines the RPCs of a queue's coordinator, and their translation to state machine requests.
 final class QueueRpcs {
@@ -83,6 +87,7 @@ final class QueueRpcs {
                             reply instanceof QueueReply.Controlled(var jobs)
                                     ? jobs
                                     : reply instanceof QueueReply.Kicked(var letters) ? letters : 0)
+                    .addAllConfigurers(configurers(reply))
                     .setCoordinator(coordinator)
                     .build());
     static final CoordinatorCall<DescribeQueueRequest, DescribeQueueResponse, QueueRequest, QueueReply> DESCRIBE = call(
@@ -163,9 +168,29 @@ final class QueueRpcs {
             case DROP_JOB -> control.apply(onJob(message.getDropJob(), Action.DropJob::new));
             case RETRY_JOB -> control.apply(onJob(message.getRetryJob(), Action.RetryJob::new));
             case RETRY_ALL -> control.apply(new Action.RetryAll());
-            case REDRIVE -> new QueueRequest.Kick(queue, request, message.getRedrive(), true);
+            case REDRIVE ->
+                new QueueRequest.Kick(
+                        queue,
+                        request,
+                        message.getRedrive(),
+                        Optional.of(LetterCodec.configurer(message.getConfigurer())));
+            case READ_CONFIGURERS -> new QueueRequest.Describe(queue);
+            case RESTORE_CONFIGURER ->
+                new QueueRequest.Alter(queue, request, restoring(message.getRestoreConfigurer()), offsets);
             case CHANGE_NOT_SET -> throw ProblemException.invalid("the request names no change");
         };
+    }
+
+    private static UnaryOperator<QueueSettings> restoring(QueueConfigurerRecord who) {
+        return settings -> LetterCodec.configurer(who).restoredIn(settings, who.getTopicsList());
+    }
+
+    private static List<QueueConfigurerRecord> configurers(QueueReply reply) {
+        return reply instanceof QueueReply.Described(var queue) && queue.hasControls()
+                ? LetterCodec.values(Maps.toMap(
+                        queue.settings().topics().keySet(),
+                        topic -> Configurer.of(topic, queue.settings(), queue.user())))
+                : List.of();
     }
 
     private static Action onJob(JobOffset job, BiFunction<TopicPartition, Offset, Action> action) {

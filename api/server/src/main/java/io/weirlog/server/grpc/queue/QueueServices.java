@@ -159,6 +159,16 @@ public final class QueueServices implements AutoCloseable {
                         .build());
     }
 
+    /// The service by which this broker's checkpoints and restores keep configurers, which clients may neither read nor
+    /// choose.
+    public ServerServiceDefinition backupDefinition() {
+        return new ServiceBuilder(QueueCoordinatorServiceGrpc.getServiceDescriptor())
+                .async(
+                        QueueCoordinatorServiceGrpc.getChangeQueueMethod(),
+                        request -> routes.call(QueueRpcs.CHANGE, request))
+                .build();
+    }
+
     /// Ends the wait if the calling broker vanishes. Leases stay: that broker may have got them by a repeated call.
     private CompletableFuture<LeaseRangesResponse> leaseHere(LeaseRangesRequest request) {
         var answer = calls.callHere(QueueRpcs.LEASE, request);

@@ -19,6 +19,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Header;
 import io.weirlog.v1.Job;
 import io.weirlog.v1.JobOutcome;
+import io.weirlog.v1.LetterObstacle;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueueSettings;
 import io.weirlog.wire.Problems;
@@ -180,6 +181,42 @@ class DeadLettersTest {
         fillQuota(queue);
         bury(queue, queue.take(1));
         queue.awaitValues(queue.deadTopic(), "first");
+        queue.settle(queue.take(1), JobOutcome.JOB_OUTCOME_DONE, "");
+        await(() -> !isFull(queue));
+    }
+
+    @Test
+    @Tag("long")
+    void lettersFromOutsideAQuotaWaitAtTwiceItsSize() {
+        var queue = queue("outside");
+        queue.alterTopic(queue.name(), "retention.queue", queue.name());
+        queue.put(noise(queue, 900_000).setTopic(queue.deadTopic()));
+        limit(queue, queue.name() + ".");
+        queue.put(queue.request(0, "job"));
+        queue.settle(queue.take(1), JobOutcome.JOB_OUTCOME_BURY, "");
+        assertEquals(LetterObstacle.Kind.KIND_FULL, obstacle(queue));
+        queue.calls().delete();
+    }
+
+    @Test
+    @Tag("long")
+    void aJobWithoutAKeyWaitsWhileTheDeadTopicIsCompacted() {
+        var queue = queue("compacted");
+        queue.alterTopic(queue.deadTopic(), "cleanup.policy", "compact");
+        queue.put(queue.request(0, "job"));
+        queue.settle(queue.take(1), JobOutcome.JOB_OUTCOME_BURY, "");
+        assertEquals(LetterObstacle.Kind.KIND_KEY_REQUIRED, obstacle(queue));
+        awaitCause(queue, "has no key");
+        queue.alterTopic(queue.deadTopic(), "cleanup.policy", "delete");
+        queue.awaitFigures(figures -> figures.getDead() == 1);
+        assertEquals(List.of(), queue.calls().describe().getLetterObstaclesList());
+    }
+
+    private static LetterObstacle.Kind obstacle(SomeQueue queue) {
+        queue.awaitFigures(
+                figures -> figures.getDead() > 0 || queue.calls().describe().getLetterObstaclesCount() > 0);
+        assertEquals(1, queue.calls().figures().getDying());
+        return queue.calls().describe().getLetterObstacles(0).getKind();
     }
 
     @Test
@@ -195,22 +232,31 @@ class DeadLettersTest {
 
     private static void fillQuota(SomeQueue queue) {
         queue.put(noise(queue, 900_000));
+        limit(queue, queue.name());
+    }
+
+    private static void limit(SomeQueue queue, String prefix) {
         queue.node()
                 .client()
                 .admin()
                 .access()
                 .alterCapacityQuota(
-                        new CapacitySubject.Topics(queue.name()),
+                        new CapacitySubject.Topics(prefix),
                         Map.of(CapacityKey.STORED_BYTES, 100_000L),
                         Set.of(),
                         Optional.empty());
-        await(() -> {
-            try {
-                queue.put(queue.request(0, "probe").setTopic(queue.results()));
-                return false;
-            } catch (StatusRuntimeException e) {
-                return Problems.fromThrowable(e).getReason() == ErrorReason.ERROR_REASON_QUOTA_FULL;
-            }
-        });
+        await(() -> isFull(queue));
+    }
+
+    private static boolean isFull(SomeQueue queue) {
+        try {
+            queue.put(queue.request(0, "probe").setTopic(queue.results()));
+            return false;
+        } catch (StatusRuntimeException e) {
+            assertEquals(
+                    ErrorReason.ERROR_REASON_QUOTA_FULL,
+                    Problems.fromThrowable(e).getReason());
+            return true;
+        }
     }
 }
