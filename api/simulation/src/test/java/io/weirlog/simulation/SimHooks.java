@@ -3,7 +3,7 @@ package io.weirlog.simulation;
 import io.grpc.ManagedChannel;
 import io.weirlog.common.Backoff;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.record.TransactionMarker;

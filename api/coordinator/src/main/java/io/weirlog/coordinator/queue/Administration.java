@@ -3,6 +3,12 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.RequestChecks;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -44,7 +50,7 @@ final class Administration {
         if (create.settings().needsControls() && !topics.hasQueueControls()) {
             return Upgrade.NOT_YET;
         }
-        var added = Subscriptions.topicsOf(create.settings());
+        var added = create.settings().allTopics();
         long bytes = QueueMemory.fixedBytes(create.settings(), Subscriptions.partitionCount(added, topics));
         if (!shares.admits(create.user(), bytes)) {
             return exhausted(create.user(), bytes);
@@ -88,8 +94,8 @@ final class Administration {
             return RequestChecks.invalid(
                     "the order by key can change only while no job is open, and %d are".formatted(open));
         }
-        var added = new ArrayList<>(Subscriptions.topicsOf(after));
-        added.removeAll(Set.copyOf(Subscriptions.topicsOf(before)));
+        var added = new ArrayList<>(after.allTopics());
+        added.removeAll(Set.copyOf(before.allTopics()));
         long moreBytes = growthBytes(queue, after, added, topics);
         if (!shares.admits(queue.meta().user(), moreBytes)) {
             return exhausted(queue.meta().user(), moreBytes);
@@ -110,7 +116,7 @@ final class Administration {
 
     /// Counts the queue's cursors, because removing a postponed partition frees nothing.
     private static long growthBytes(WorkQueue queue, QueueSettings after, List<String> added, Topics topics) {
-        var names = Set.copyOf(Subscriptions.topicsOf(after));
+        var names = Set.copyOf(after.allTopics());
         long kept = queue.sources().stream()
                 .filter(source -> names.contains(Descriptions.topicOf(source.partition(), topics)))
                 .count();

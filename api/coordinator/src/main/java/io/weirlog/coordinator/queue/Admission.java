@@ -1,5 +1,8 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.TopicRights;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +35,7 @@ final class Admission {
             return false;
         }
         followed = settings;
-        var names = Set.copyOf(Subscriptions.topicsOf(settings));
+        var names = Set.copyOf(settings.allTopics());
         topics.keySet().retainAll(names);
         names.forEach(name -> topics.putIfAbsent(name, new Topic()));
         return true;

@@ -1,5 +1,9 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.Optional;
 import java.util.UUID;
 

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.Start;
 import java.util.Optional;
 import java.util.OptionalLong;
 

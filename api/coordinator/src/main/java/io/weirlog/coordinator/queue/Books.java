@@ -1,8 +1,12 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
-import io.weirlog.coordinator.queue.Totals.Intake;
-import io.weirlog.coordinator.queue.Totals.Kind;
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.coordinator.queue.message.Totals;
+import io.weirlog.coordinator.queue.message.Totals.Intake;
+import io.weirlog.coordinator.queue.message.Totals.Kind;
 import java.util.Optional;
 
 /// Accounts for the jobs of one partition, from feature level 4 on (Q3):

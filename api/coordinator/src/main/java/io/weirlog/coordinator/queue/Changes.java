@@ -3,6 +3,8 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.QueueReply;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

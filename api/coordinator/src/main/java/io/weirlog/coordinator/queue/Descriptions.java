@@ -3,6 +3,11 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +59,7 @@ final class Descriptions {
             backlog = backlog.plus(partition.backlog());
             totals = totals.plus(partition.totals());
         }
-        var missing = Subscriptions.topicsOf(meta.settings()).stream()
+        var missing = meta.settings().allTopics().stream()
                 .filter(name -> topics.topic(name).isEmpty())
                 .toList();
         var limit = queue.fairness()

@@ -1,6 +1,12 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.RequestChecks;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

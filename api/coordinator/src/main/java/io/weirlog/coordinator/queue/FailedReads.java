@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueDescription;
 import java.util.Optional;
 
 /// Remembers the first job of a partition that a broker failed to read. Offers need only headers, so they do not show

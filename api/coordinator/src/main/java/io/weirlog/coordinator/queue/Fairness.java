@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.QueueSettings;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicId;
+import io.weirlog.coordinator.queue.message.Offer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

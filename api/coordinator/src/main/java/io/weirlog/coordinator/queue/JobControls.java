@@ -1,7 +1,10 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.RequestChecks;
 import java.util.function.Function;
 
 /// Applies an operator's actions to a queue and to single jobs.

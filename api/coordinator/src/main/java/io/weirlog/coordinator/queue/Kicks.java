@@ -1,6 +1,13 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.RequestChecks;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

@@ -2,6 +2,8 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.coordinator.queue.message.Start;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,10 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.Optional;
 
 /// Decides how far a queue reads its dead topic: up to the [KickRange] of each partition. Below feature level 4 all

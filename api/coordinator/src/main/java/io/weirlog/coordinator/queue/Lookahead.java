@@ -2,6 +2,10 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.Start;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

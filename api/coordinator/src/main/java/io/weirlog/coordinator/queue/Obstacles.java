@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.Obstacle;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueLimits;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

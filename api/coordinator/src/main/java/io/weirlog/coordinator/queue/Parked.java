@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.Offer;
 import java.util.Comparator;
 
 /// A page with the facts that are kept in memory only.

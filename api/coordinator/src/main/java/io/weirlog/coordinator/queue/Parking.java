@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.List;
 
 /// Moves a queue's jobs between slots and pages, from feature level 4 on.

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
+import io.weirlog.coordinator.queue.message.Offer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,11 @@ import io.weirlog.coordinator.MemoryShares;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.Timetable;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueEvent;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.RequestChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -15,7 +20,7 @@ import java.util.TreeMap;
 /// All queues of one partition of `__queues`: a pure state machine that never sees a payload.
 ///
 /// The partition's leader replays its log into a new machine, and sends [QueueEvent.Loaded] and the topics. The machine
-/// then sends a [Demand] for each partition of its queues, leases the offered ranges to takes, and stores each lease in
+/// then sends a `Demand` for each partition of its queues, leases the offered ranges to takes, and stores each lease in
 /// a [Slot] until it is settled. Timers, offers and waiting takes are kept in memory only.
 ///
 /// A machine that throws an [io.weirlog.common.InvariantViolation] must not be used further.

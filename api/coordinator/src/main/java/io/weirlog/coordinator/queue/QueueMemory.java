@@ -1,6 +1,9 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.MemoryShares;
+import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.QueueSettings;
 import java.util.Collection;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;

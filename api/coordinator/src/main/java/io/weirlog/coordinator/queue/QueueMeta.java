@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.Decision;
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.QueueReply;
 import java.util.List;
 
 /// The effects of an event. The rules of [Decision] apply to its records and replies.

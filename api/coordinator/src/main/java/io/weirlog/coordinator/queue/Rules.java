@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueSettings;
+
 /// The small decisions on which the invariants depend. Tests override them one at a time with known bugs, which the
 /// simulator must find.
 class Rules {

@@ -2,6 +2,10 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,13 @@
 package io.weirlog.coordinator.queue;
 
-import io.weirlog.coordinator.queue.Settlement.Outcome;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.RequestChecks;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Settlement.Outcome;
+import io.weirlog.coordinator.queue.message.Totals;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

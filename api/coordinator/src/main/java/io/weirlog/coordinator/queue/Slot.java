@@ -3,6 +3,8 @@ package io.weirlog.coordinator.queue;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -39,7 +41,7 @@ public record Slot(
     ///
     /// @param generation of the partition's cursor
     /// @param bytesEach the average size
-    /// @param keyHash of the only record, or [Offer.Run#NO_KEY]
+    /// @param keyHash of the only record, or `Offer.Run.NO_KEY`
     public record Span(
             TopicPartition partition,
             long generation,

@@ -1,6 +1,7 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.Offer;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueDescription;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;

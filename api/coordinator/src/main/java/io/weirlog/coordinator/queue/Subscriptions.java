@@ -4,10 +4,11 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// Gives a queue one cursor for each partition of its topics and of its dead topic.
 ///
@@ -15,11 +16,6 @@ import java.util.stream.Stream;
 /// their cursors when there is room.
 final class Subscriptions {
     private Subscriptions() {}
-
-    static List<String> topicsOf(QueueSettings settings) {
-        return Stream.concat(settings.topics().keySet().stream(), settings.deadTopic().stream())
-                .toList();
-    }
 
     static long partitionCount(List<String> names, Topics topics) {
         return names.stream()
@@ -50,7 +46,7 @@ final class Subscriptions {
         queue.fairness().configured(settings);
         queue.memory().configured(settings, queue.sources().size());
         long room = queue.memory().roomPartitions() - partitionCount(added, topics);
-        for (var name : topicsOf(settings)) {
+        for (var name : settings.allTopics()) {
             var topic = topics.topic(name);
             if (topic.isEmpty()) {
                 continue;
@@ -91,7 +87,7 @@ final class Subscriptions {
             }
         }
         queue.memory().configured(settings, queue.sources().size());
-        queue.setPostponesPartitions(queue.sources().size() < partitionCount(topicsOf(settings), topics));
+        queue.setPostponesPartitions(queue.sources().size() < partitionCount(settings.allTopics(), topics));
     }
 
     private static Start start(

@@ -1,6 +1,9 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.coordinator.group.Topics;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.Totals;
 
 /// Converts a queue that was stored below feature level 4.
 final class Upgrade {

@@ -3,6 +3,10 @@ package io.weirlog.coordinator.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.coordinator.RequestNumber;
+import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.TopicRights;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,15 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Moment;
-import io.weirlog.coordinator.queue.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Totals;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,6 +5,9 @@ import static io.weirlog.coordinator.queue.QueueBench.settings;
 import static io.weirlog.coordinator.queue.SimPartition.Kind.COMMITTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

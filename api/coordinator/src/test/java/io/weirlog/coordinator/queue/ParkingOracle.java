@@ -5,6 +5,7 @@ import static io.weirlog.common.Invariant.check;
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.JobModel.Job;
 import io.weirlog.coordinator.queue.JobModel.Phase;
+import io.weirlog.coordinator.queue.message.QueueDescription;
 import java.util.List;
 
 /// Follows the jobs that a coordinator moves between slots and pages. The model leaves the moment of that open.

@@ -8,7 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.Offset;
-import io.weirlog.coordinator.queue.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

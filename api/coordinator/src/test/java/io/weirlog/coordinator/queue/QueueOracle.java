@@ -8,6 +8,15 @@ import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.queue.JobModel.Job;
 import io.weirlog.coordinator.queue.JobModel.Phase;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueEvent;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Totals;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -118,7 +127,7 @@ final class QueueOracle {
                 check(
                         seeks
                                 || !sim.topics.exists(partition)
-                                || !Subscriptions.topicsOf(model.settings).contains(topic),
+                                || !model.settings.allTopics().contains(topic),
                         "Q3: the queue has lost its position in %s",
                         topic);
                 model.jobs.removeIf(job -> job.partition.id.equals(partition));

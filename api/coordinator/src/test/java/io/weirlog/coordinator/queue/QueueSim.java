@@ -2,6 +2,11 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.coordinator.group.SimQueue;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueEvent;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Receipt;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

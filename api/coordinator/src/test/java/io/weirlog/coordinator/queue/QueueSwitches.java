@@ -1,5 +1,12 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueEvent;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Optional;
 

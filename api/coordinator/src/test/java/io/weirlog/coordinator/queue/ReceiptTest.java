@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.Receipt;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,11 @@ package io.weirlog.coordinator.queue;
 import static io.weirlog.common.Invariant.check;
 
 import io.weirlog.coordinator.queue.JobModel.Identity;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,10 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.Death;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

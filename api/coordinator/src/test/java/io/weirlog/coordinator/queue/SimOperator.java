@@ -1,7 +1,12 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
-import io.weirlog.coordinator.queue.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueRequest.Action;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Start;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

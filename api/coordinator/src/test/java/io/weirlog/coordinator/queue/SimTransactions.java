@@ -1,5 +1,8 @@
 package io.weirlog.coordinator.queue;
 
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Receipt;
 import java.util.List;
 
 /// The transactions of one producer, each with receipts. Its coordinator sends each end until it is confirmed.

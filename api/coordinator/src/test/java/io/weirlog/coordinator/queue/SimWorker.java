@@ -1,6 +1,14 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.TopicRights;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

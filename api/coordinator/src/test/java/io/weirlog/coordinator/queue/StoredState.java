@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.queue.message.Totals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -3,6 +3,9 @@ package io.weirlog.coordinator.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

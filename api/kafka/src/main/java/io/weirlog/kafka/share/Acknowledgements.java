@@ -2,10 +2,10 @@ package io.weirlog.kafka.share;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.Claim;
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.Settlement;
-import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.server.queue.Queues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

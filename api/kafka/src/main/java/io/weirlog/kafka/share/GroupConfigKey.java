@@ -1,7 +1,7 @@
 package io.weirlog.kafka.share;
 
 import com.google.common.primitives.Longs;
-import io.weirlog.coordinator.queue.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.metadata.core.TopicNames;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.Isolation;

@@ -1,11 +1,11 @@
 package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.LeasedRange;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
-import io.weirlog.coordinator.queue.Settlement;
-import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;

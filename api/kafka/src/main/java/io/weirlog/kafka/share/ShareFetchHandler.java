@@ -1,7 +1,7 @@
 package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;

@@ -1,6 +1,6 @@
 package io.weirlog.kafka.share;
 
-import io.weirlog.coordinator.queue.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.kafka.api.BrokerHandler;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.Reply;

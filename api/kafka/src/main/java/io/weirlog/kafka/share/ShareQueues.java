@@ -4,7 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.weirlog.coordinator.queue.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;

@@ -2,10 +2,10 @@ package io.weirlog.kafka.share;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.MemoryShares;
-import io.weirlog.coordinator.queue.Claim;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
-import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.kafka.api.RequestContext;
 import java.util.ArrayList;
 import java.util.Collection;

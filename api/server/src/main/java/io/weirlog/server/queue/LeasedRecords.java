@@ -2,7 +2,7 @@ package io.weirlog.server.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.LeasedRange;
+import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ConsumedRecord;

@@ -1,8 +1,8 @@
 package io.weirlog.server.queue;
 
-import io.weirlog.coordinator.queue.Configurer;
 import io.weirlog.coordinator.queue.KickRange;
 import io.weirlog.coordinator.queue.LetterState;
+import io.weirlog.coordinator.queue.message.Configurer;
 import io.weirlog.metadata.codec.MalformedRecordException;
 import io.weirlog.storage.v1.QueueConfigurerRecord;
 import io.weirlog.storage.v1.QueueCursorRecord;

@@ -1,12 +1,12 @@
 package io.weirlog.server.queue;
 
 import io.weirlog.coordinator.MemoryBudget;
-import io.weirlog.coordinator.queue.Demand;
-import io.weirlog.coordinator.queue.Offer;
-import io.weirlog.coordinator.queue.QueueError;
 import io.weirlog.coordinator.queue.QueueMachine;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueError;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.Answer;

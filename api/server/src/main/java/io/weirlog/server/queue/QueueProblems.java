@@ -1,7 +1,7 @@
 package io.weirlog.server.queue;
 
 import io.grpc.Status;
-import io.weirlog.coordinator.queue.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.v1.ErrorReason;

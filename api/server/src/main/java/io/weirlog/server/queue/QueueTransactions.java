@@ -2,9 +2,9 @@ package io.weirlog.server.queue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
-import io.weirlog.coordinator.queue.Receipt;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.internal.v1.WriteBegun;
 import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.append.MarkerAppendResult;

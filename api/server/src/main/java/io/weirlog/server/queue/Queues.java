@@ -1,8 +1,8 @@
 package io.weirlog.server.queue;
 
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
-import io.weirlog.coordinator.queue.Settlement;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.AlterQueueResponse;

@@ -1,6 +1,6 @@
 package io.weirlog.server.queue;
 
-import io.weirlog.coordinator.queue.Totals;
+import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.storage.v1.QueueTotalsRecord;
 
 /// Encodes totals for [QueueRecordCodec].

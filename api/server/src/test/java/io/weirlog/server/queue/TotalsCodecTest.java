@@ -3,7 +3,7 @@ package io.weirlog.server.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.coordinator.queue.Totals;
+import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.storage.v1.QueueTotalsRecord;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.mover;
 
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.coordinator.Answer;

@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.mover;
 
 import com.google.common.net.InetAddresses;
-import io.weirlog.coordinator.queue.Configurer;
+import io.weirlog.coordinator.queue.message.Configurer;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.request.ClientIdentity;

@@ -1,10 +1,10 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.LeasedRange;
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.Receipt;
-import io.weirlog.coordinator.queue.Settlement;
-import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

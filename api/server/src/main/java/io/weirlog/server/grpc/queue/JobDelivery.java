@@ -2,12 +2,12 @@ package io.weirlog.server.grpc.queue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.LeasedRange;
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.QueueRequest;
-import io.weirlog.coordinator.queue.Receipt;
-import io.weirlog.coordinator.queue.Settlement;
-import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.grpc.auth.CallRights;

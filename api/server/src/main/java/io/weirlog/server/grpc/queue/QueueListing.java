@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.grpc.auth.VisiblePages;

@@ -2,8 +2,8 @@ package io.weirlog.server.grpc.queue;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.queue.QueueSettings;
-import io.weirlog.coordinator.queue.Start;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;

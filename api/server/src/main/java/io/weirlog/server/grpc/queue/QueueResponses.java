@@ -2,8 +2,8 @@ package io.weirlog.server.grpc.queue;
 
 import com.google.protobuf.Duration;
 import io.grpc.Status;
-import io.weirlog.coordinator.queue.QueueDescription;
-import io.weirlog.coordinator.queue.Totals;
+import io.weirlog.coordinator.queue.message.QueueDescription;
+import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.auth.CallRights;

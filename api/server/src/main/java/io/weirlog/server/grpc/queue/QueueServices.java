@@ -2,8 +2,8 @@ package io.weirlog.server.grpc.queue;
 
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.internal.v1.LeaseRangesRequest;
 import io.weirlog.internal.v1.LeaseRangesResponse;
 import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;

@@ -2,10 +2,10 @@ package io.weirlog.server.grpc.queue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.Receipt;
-import io.weirlog.coordinator.queue.Settlement;
-import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.queue.QueueProblems;
 import io.weirlog.server.request.ProblemException;

@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.QueueRequest;
-import io.weirlog.coordinator.queue.QueueSettings;
-import io.weirlog.coordinator.queue.Settlement;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.ChangeQueueResponse;
 import io.weirlog.internal.v1.HoldReceiptsRequest;

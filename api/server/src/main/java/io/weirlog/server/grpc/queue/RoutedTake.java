@@ -1,9 +1,9 @@
 package io.weirlog.server.grpc.queue;
 
 import io.weirlog.common.Futures;
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.internal.v1.EndTakeRequest;
 import io.weirlog.internal.v1.EndTakeResponse;
 import io.weirlog.internal.v1.LeaseRangesRequest;

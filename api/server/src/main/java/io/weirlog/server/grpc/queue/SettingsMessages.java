@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.QueueSettings;
-import io.weirlog.coordinator.queue.Start;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;

@@ -2,7 +2,7 @@ package io.weirlog.server.grpc.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
-import io.weirlog.coordinator.queue.LeasedRange;
+import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.log.LogSlice;
 import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.Compression;

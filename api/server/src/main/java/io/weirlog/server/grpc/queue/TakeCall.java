@@ -2,10 +2,10 @@ package io.weirlog.server.grpc.queue;
 
 import io.grpc.Context;
 import io.grpc.Status;
-import io.weirlog.coordinator.queue.LeasedRange;
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.Settlement;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.grpc.OpenStreams;

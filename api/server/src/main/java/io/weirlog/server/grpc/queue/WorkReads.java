@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.LeasedRange;
-import io.weirlog.coordinator.queue.Receipt;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.WorkInitial;
 import io.weirlog.v1.WorkJobs;

@@ -1,9 +1,9 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.LeasedRange;
-import io.weirlog.coordinator.queue.QueueReply;
-import io.weirlog.coordinator.queue.Settlement;
-import io.weirlog.coordinator.queue.Verdict;
+import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.WorkUpdate;

@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.Futures;
-import io.weirlog.coordinator.queue.LeasedRange;
+import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;

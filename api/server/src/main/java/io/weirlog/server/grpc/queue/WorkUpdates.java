@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.queue;
 
-import io.weirlog.coordinator.queue.QueueLimits;
-import io.weirlog.coordinator.queue.Settlement;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.v1.WorkResponse;
 import io.weirlog.v1.WorkSettled;
 import io.weirlog.v1.WorkUpdate;

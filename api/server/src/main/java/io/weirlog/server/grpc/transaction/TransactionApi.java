@@ -1,7 +1,7 @@
 package io.weirlog.server.grpc.transaction;
 
 import io.grpc.ServerServiceDefinition;
-import io.weirlog.coordinator.queue.Receipt;
+import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.core.Feature;

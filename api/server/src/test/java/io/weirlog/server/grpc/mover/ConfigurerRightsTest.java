@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.weirlog.coordinator.queue.Configurer;
-import io.weirlog.coordinator.queue.QueueSettings;
+import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.AccessEvent;
 import io.weirlog.metadata.access.AccessImage;

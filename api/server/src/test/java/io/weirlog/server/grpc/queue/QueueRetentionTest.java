@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.ProducerRecord;
-import io.weirlog.coordinator.queue.Start;
+import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.weirlog.coordinator.queue.Start;
+import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.fixture.Shared;

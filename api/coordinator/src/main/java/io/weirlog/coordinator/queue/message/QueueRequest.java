@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
-/// The requests to a [QueueMachine]. Each gets exactly one reply: the one named here, or [QueueReply.Refused].
+/// The requests to a `QueueMachine`. Each gets exactly one reply: the one named here, or [QueueReply.Refused].
 ///
 /// A field `request` is the same each time that a call is repeated.
 public sealed interface QueueRequest {
@@ -89,7 +89,7 @@ public sealed interface QueueRequest {
             this(queue, request, count, Optional.empty());
         }
 
-        boolean redrives() {
+        public boolean redrives() {
             return redriver.isPresent();
         }
     }

@@ -1,10 +1,10 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.coordinator.Moment;
 import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.group.Topics;
 
-/// The inputs of a [QueueMachine].
+/// The inputs of a `QueueMachine`.
 public sealed interface QueueEvent {
     Moment now();
 
@@ -14,7 +14,7 @@ public sealed interface QueueEvent {
     /// The cluster's topics. The machine ignores older ones than its records were made with.
     record TopicsChanged(Moment now, Topics topics) implements QueueEvent {}
 
-    /// The time of [QueueMachine#nextTickMillis] has come.
+    /// The time of `QueueMachine.nextTickMillis` has come.
     record Tick(Moment now) implements QueueEvent {}
 
     record Requested(Moment now, RequestNumber number, QueueRequest request) implements QueueEvent {}

@@ -1,10 +1,12 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.common.Backoff;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The settings of a queue. The machine validates them.
 ///
@@ -71,7 +73,7 @@ public record QueueSettings(
     }
 
     /// The wait before a record is delivered again, after `attempts` deliveries.
-    long backoffMillisAfter(int attempts) {
+    public long backoffMillisAfter(int attempts) {
         return new Backoff(backoffMillis, backoffMillisMax).millis(attempts - 1);
     }
 
@@ -83,6 +85,11 @@ public record QueueSettings(
     /// Whether these settings need feature level 4.
     public boolean needsControls() {
         return paused || crashesMax != 0 || jitter;
+    }
+
+    /// Returns the topics of the jobs, and then the dead topic.
+    public List<String> allTopics() {
+        return Stream.concat(topics.keySet().stream(), deadTopic.stream()).toList();
     }
 
     public Builder toBuilder() {

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.common.Offset;

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 /// Identifies the lease, or the holder of leases, under which a caller settles records.
 public sealed interface Claim {

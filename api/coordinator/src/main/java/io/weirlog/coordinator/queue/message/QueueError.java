@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 /// Why a request was refused. A refused request has changed nothing.
 public enum QueueError {

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -47,12 +47,12 @@ public record Configurer(String user, Login login, List<String> roles, String ho
         return settings.configurers().getOrDefault(topic, new Configurer(creator, Login.UNKNOWN, List.of(), ""));
     }
 
-    Stream<String> texts() {
+    public Stream<String> texts() {
         return Stream.concat(Stream.of(user, host), roles.stream());
     }
 
     /// Returns the texts that the settings keep for their configurers.
-    static List<String> texts(QueueSettings settings) {
+    public static List<String> texts(QueueSettings settings) {
         return settings.configurers().values().stream()
                 .distinct()
                 .flatMap(Configurer::texts)

@@ -1,31 +1,31 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import java.util.Optional;
 
 /// Validates the form of requests, without regard to any queue's state.
-final class RequestChecks {
+public final class RequestChecks {
     private Optional<String> firstProblem = Optional.empty();
 
     private RequestChecks() {}
 
-    static QueueReply invalid(String problem) {
+    public static QueueReply invalid(String problem) {
         return new QueueReply.Refused(QueueError.INVALID_REQUEST, problem);
     }
 
-    static Optional<String> problem(QueueRequest request) {
+    public static Optional<String> problem(QueueRequest request) {
         var checks = new RequestChecks();
         checks.request(request);
         return checks.firstProblem;
     }
 
-    static Optional<String> problem(QueueSettings settings) {
+    public static Optional<String> problem(QueueSettings settings) {
         var checks = new RequestChecks();
         checks.settings(settings);
         return checks.firstProblem;
     }
 
     /// Cuts a text to the length of a reason, between two code points.
-    static String cut(String text) {
+    public static String cut(String text) {
         int end = QueueLimits.REASON_CHARS_MAX;
         return text.length() <= end
                 ? text
@@ -33,7 +33,7 @@ final class RequestChecks {
     }
 
     /// Whether an offer begins where it was demanded, and its runs ascend within its bounds.
-    static boolean answers(Demand demand, Offer.Records offer) {
+    public static boolean answers(Demand demand, Offer.Records offer) {
         long next = offer.from().value();
         long logStart = offer.logStart().value();
         if (next < logStart
@@ -111,7 +111,7 @@ final class RequestChecks {
 
     private void settings(QueueSettings settings) {
         within("the number of topics", settings.topics().size(), 0, QueueLimits.TOPICS_MAX);
-        Subscriptions.topicsOf(settings).forEach(topic -> name("topic", topic));
+        settings.allTopics().forEach(topic -> name("topic", topic));
         require(
                 settings.deadTopic().filter(settings.topics()::containsKey).isEmpty(),
                 "the dead topic must not be one of the queue's topics");

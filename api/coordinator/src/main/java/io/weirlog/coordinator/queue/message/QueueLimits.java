@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 /// The limits of requests and settings. A request beyond one is refused, unless the limit says otherwise.
 public final class QueueLimits {
@@ -32,7 +32,7 @@ public final class QueueLimits {
         return 256;
     }
 
-    /// A [Page] takes no more jobs beyond this size of its offsets, because each change writes all of them.
+    /// A `Page` takes no more jobs beyond this size of its offsets, because each change writes all of them.
     public static int pageBytesTarget() {
         return 512;
     }

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -56,7 +56,7 @@ public record QueueDescription(
             return unread + open();
         }
 
-        Backlog plus(Backlog that) {
+        public Backlog plus(Backlog that) {
             return new Backlog(
                     unread + that.unread,
                     ready + that.ready,

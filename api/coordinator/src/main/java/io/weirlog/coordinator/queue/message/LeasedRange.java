@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 /// Counts the outcomes of records since the queue was created.
 ///
@@ -35,7 +35,7 @@ public record Totals(
         }
     }
 
-    /// The jobs that have entered the queue; see [Books].
+    /// The jobs that have entered the queue; see `Books`.
     ///
     /// @param repeated by a seek back
     public record Intake(long put, long repeated, long kicked) {
@@ -50,7 +50,7 @@ public record Totals(
         }
     }
 
-    enum Kind {
+    public enum Kind {
         DONE,
         DEAD,
         /// The reason is not stored below feature level 4.
@@ -65,7 +65,7 @@ public record Totals(
         RETRIED,
         EXPIRED;
 
-        Kind withoutReason() {
+        public Kind withoutReason() {
             return switch (this) {
                 case GONE_BY_RETENTION,
                         GONE_BY_COMPACTION,
@@ -82,11 +82,11 @@ public record Totals(
         this(done, dead, gone, skipped, retried, expired, GoneBy.ZERO, Intake.ZERO);
     }
 
-    long finished() {
+    public long finished() {
         return done + dead + gone;
     }
 
-    Totals plus(Kind kind, long count) {
+    public Totals plus(Kind kind, long count) {
         return plus(
                 switch (kind) {
                     case DONE -> new Totals(count, 0, 0, 0, 0, 0);
@@ -108,11 +108,11 @@ public record Totals(
         return new Totals(0, 0, count, 0, 0, 0, reasons, Intake.ZERO);
     }
 
-    Totals plus(Intake more) {
+    public Totals plus(Intake more) {
         return new Totals(done, dead, gone, skipped, retried, expired, goneBy, intake.plus(more));
     }
 
-    Totals plus(Totals that) {
+    public Totals plus(Totals that) {
         return new Totals(
                 done + that.done,
                 dead + that.dead,

@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import java.util.List;
 import java.util.Optional;

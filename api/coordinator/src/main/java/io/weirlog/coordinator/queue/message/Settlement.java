@@ -1,4 +1,4 @@
-package io.weirlog.coordinator.queue;
+package io.weirlog.coordinator.queue.message;
 
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
@@ -21,7 +21,7 @@ public record Settlement(Claim claim, TopicPartition partition, Offset start, in
         STALE
     }
 
-    long end() {
+    public long end() {
         return start.value() + count;
     }
 }
