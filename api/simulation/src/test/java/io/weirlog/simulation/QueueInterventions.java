@@ -25,7 +25,7 @@ final class QueueInterventions {
     long pausedMillis = NEVER;
     long resumedMillis = NEVER;
     long grownMillis = NEVER;
-    /// The sum of the answers to kicks.
+    /// The sum of the exact answers to kicks.
     long kickedMin;
     /// It includes the kicks without an answer.
     long kickedMax;

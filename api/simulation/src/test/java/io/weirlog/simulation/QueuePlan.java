@@ -37,8 +37,9 @@ record QueuePlan(
         // The operator would have to repeat the deletions of a lost history.
         var mayDelete = !(archived && plan.rollsBack());
         var retains = mayDelete && random.nextInt(plan.compacted() ? 2 : 4) == 0;
+        var controlled = !plan.has(Operation.RISING_LEVEL);
         var seeks = random.nextInt(5) == 0;
-        var deletes = mayDelete && !seeks && plan.has(Operation.RECORD_DELETIONS);
+        var deletes = mayDelete && (controlled || !seeks) && plan.has(Operation.RECORD_DELETIONS);
         // Only the whole topic tells the oracle how often a job was appended again.
         var redrives = !retains && !deletes && !plan.compacted() && random.nextBoolean();
         var forLetters = redrives ? Repetition.REDRIVE : Repetition.KICK;
@@ -51,7 +52,7 @@ record QueuePlan(
                 retains,
                 deletes,
                 random.nextInt(3) == 0,
-                !plan.has(Operation.RISING_LEVEL),
+                controlled,
                 seeks ? Repetition.SEEK : forLetters);
     }
 

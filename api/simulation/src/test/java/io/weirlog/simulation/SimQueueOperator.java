@@ -28,6 +28,8 @@ final class SimQueueOperator {
     private static final int ALL_LETTERS = 1_000;
     /// A queue recognises the repetitions of its last 16 requests.
     private static final int REQUESTS_MAX = 12;
+    /// A slower kick reports the last known number of letters, which may be too high.
+    private static final long KICK_COUNT_MILLIS = 5_000;
 
     private final ClusterSim cluster;
     private final SimWorld world;
@@ -78,7 +80,7 @@ final class SimQueueOperator {
             grow();
         } else if (plan.repetition() == Repetition.SEEK && noted.soughtMillis == 0 && random.nextInt(3) == 0) {
             seek(random.nextInt(3) == 0 ? offset / 2 : offset);
-        } else if (plan.deletes() && first.hasLastLeaderEpoch() && random.nextInt(3) == 0) {
+        } else if (plan.deletes() && isStartConfirmed(first) && random.nextInt(3) == 0) {
             deleteBefore(offset);
         } else if (calls.hasControls()) {
             var job = QueuePosition.newBuilder()
@@ -126,12 +128,13 @@ final class SimQueueOperator {
                 .setRequestId(calls.newRequestId())
                 .build();
         noted.kickedMax += wanted;
+        var sinceMillis = world.nowMillis();
         var answer = plan.repetition() == Repetition.REDRIVE
                 ? control(redrive -> redrive.getRedriveBuilder().setMaxJobs(wanted))
                 : send("KICK", request, () -> calls.queues().kickQueue(request).getKicked());
         answer.ifPresent(kicked -> {
             ClusterOracle.check(kicked <= wanted, "kick: %s letters instead of %s", kicked, wanted);
-            noted.kickedMin += kicked;
+            noted.kickedMin += world.nowMillis() - sinceMillis < KICK_COUNT_MILLIS ? kicked : 0;
             noted.kickedMax -= wanted - kicked;
         });
     }
@@ -153,8 +156,11 @@ final class SimQueueOperator {
         });
     }
 
-    /// A queue counts deleted jobs only after a leader has confirmed its start. So no deletion comes before its first
-    /// read, or in a run with a seek.
+    /// A queue that begins at offset 0 counts deleted jobs only after its first read or a seek.
+    private boolean isStartConfirmed(QueuePartition first) {
+        return first.hasLastLeaderEpoch() || (noted.soughtMillis > 0 && noted.soughtMillis != NEVER);
+    }
+
     private void deleteBefore(long offset) {
         var request = DeleteRecordsRequest.newBuilder();
         request.addPartitionsBuilder().setTopic(SimQueues.NAME).setOffset(offset);

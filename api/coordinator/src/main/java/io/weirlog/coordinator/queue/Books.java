@@ -111,6 +111,18 @@ final class Books {
         };
     }
 
+    /// Returns an unresolved cursor's start if a broker has found it in the log. Jobs that were deleted from there on
+    /// are gone. The offset 0 counts only after a seek, because a creation also uses it when no leader answers.
+    Optional<Offset> confirmedStart() {
+        var cursor = source.cursor();
+        return queue.hasControls()
+                        && !source.ofDeadTopic()
+                        && cursor.unresolved().orElseThrow() instanceof Start.At(var offset)
+                        && (offset.value() > 0 || cursor.marks().began().isPresent())
+                ? Optional.of(offset)
+                : Optional.empty();
+    }
+
     /// Returns the new cursor of a seek, with the unfinished jobs before its start counted as gone.
     Cursor sought(Cursor moved, boolean restores) {
         if (!queue.hasControls()) {

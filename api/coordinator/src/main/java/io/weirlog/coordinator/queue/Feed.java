@@ -178,7 +178,8 @@ final class Feed {
 
     private void accept(Source source, Demand demand, Offer.Records offer, Changes changes) {
         if (source.cursor().unresolved().isPresent()) {
-            source.store(source.cursor().at(Position.at(offer.from().value())), changes);
+            var start = source.books().confirmedStart().orElse(offer.from());
+            source.store(source.cursor().at(Position.at(start.value())), changes);
         }
         dropBefore(source, offer.logStart().value(), changes);
         Beginnings.follow(source, offer.logStart().value(), changes);

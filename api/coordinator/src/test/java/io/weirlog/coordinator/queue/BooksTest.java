@@ -221,6 +221,40 @@ class BooksTest {
         assertBooks(20, 0, new GoneBy(10, 0, 0, 0, 0, 8));
     }
 
+    private void deleteBeforeTheFirstOffer(int offset) {
+        bench.mail.deleteBefore(offset);
+        bench.silent.clear();
+    }
+
+    private void createAgainAt(long offset) {
+        bench.ask(new QueueRequest.Delete(QUEUE, bench.id()));
+        bench.ask(new QueueRequest.Create(
+                QUEUE, bench.id(), 77, "ann", settings().build(), Map.of(bench.mail.id, new Offset(offset))));
+    }
+
+    @Test
+    void jobsThatAreDeletedJustAfterASeekAreGone() {
+        bench.silent.add(bench.mail);
+        seek(0);
+        deleteBeforeTheFirstOffer(12);
+        assertBooks(20, 2, new GoneBy(12, 0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void jobsThatAreDeletedJustAfterTheCreationAreGone() {
+        bench.silent.add(bench.mail);
+        createAgainAt(5);
+        deleteBeforeTheFirstOffer(12);
+        assertBooks(15, 0, new GoneBy(7, 0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void aCreationWithoutALeaderCountsNoEarlierDeletion() {
+        bench.mail.deleteBefore(12);
+        createAgainAt(0);
+        assertBooks(8, 0, GoneBy.ZERO);
+    }
+
     @Test
     void truncatedJobsStayAmongThoseThatWerePut() {
         bench.mail.elect(6, 0);
