@@ -149,9 +149,7 @@ final class ReviewChange {
             case ADMIT -> {
                 var foreign = BrokerLists.minus(review.foreign(), broker);
                 var discarded = BrokerLists.union(review.discarded(), verdict.discarded());
-                review = foreign.isEmpty() && !review.isStopped()
-                        ? PartitionReview.serving(foreign, discarded)
-                        : review.with(foreign, discarded);
+                review = review.with(foreign, discarded);
                 epoch = epoch.next(); // A replica changes its role only with the epoch.
             }
             case STOP -> stop();

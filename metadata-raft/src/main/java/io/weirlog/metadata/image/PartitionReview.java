@@ -64,8 +64,12 @@ public record PartitionReview(
         return new PartitionReview(stage, foreign, holders, BrokerLists.plus(logless, replica), surplus, discarded);
     }
 
+    /// The review of a serving partition ends with its last foreign log. A surplus that stayed would cost the partition
+    /// a replica in a later recovery.
     public PartitionReview with(List<BrokerId> nowForeign, List<BrokerId> nowDiscarded) {
-        return new PartitionReview(stage, nowForeign, holders, logless, surplus, nowDiscarded);
+        return nowForeign.isEmpty() && !isStopped()
+                ? serving(nowForeign, nowDiscarded)
+                : new PartitionReview(stage, nowForeign, holders, logless, surplus, nowDiscarded);
     }
 
     /// A foreign log that leaves the replicas uncompared is set aside.

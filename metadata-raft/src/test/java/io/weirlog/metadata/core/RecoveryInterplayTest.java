@@ -18,6 +18,7 @@ import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.controller.LogReview;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.metadata.image.PartitionReview;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +116,17 @@ class RecoveryInterplayTest extends RecoveryScenario {
     }
 
     @Test
+    void aMoveThatRemovesAnAdoptedReplicaLeavesNoSurplus() {
+        openForAnotherHistory();
+        report(3, true, id());
+        assertEquals(1, cluster.partition().review().surplus());
+        move(1, 2);
+        assertEquals(
+                PartitionReview.serving(List.of(), List.of(new BrokerId(3))),
+                cluster.partition().review());
+    }
+
+    @Test
     void anUncleanElectionDoesNotChooseBetweenUncomparedHistories() {
         secondBrokerReturnsFromAnotherHistory();
         assertEquals("STOP 2 []", review(log(1, 5, 1, 60), log(2, 6, 1, 70)));
@@ -180,6 +192,7 @@ class RecoveryInterplayTest extends RecoveryScenario {
             act(random, 1 + random.nextInt(3));
             var partition = cluster.partition();
             var review = partition.review();
+            assertTrue(review.isPending() || review.surplus() == 0, partition::toString);
             assertTrue(
                     Stream.concat(partition.inSyncReplicas().stream(), partition.eligibleLeaderReplicas().stream())
                             .allMatch(replica -> !review.isStopped()
