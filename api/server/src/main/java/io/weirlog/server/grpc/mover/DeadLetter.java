@@ -7,12 +7,16 @@ import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.Death;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.Receipt;
+import io.weirlog.record.BatchFormat;
+import io.weirlog.record.Compression;
+import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.Header;
 import io.weirlog.v1.Record;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The copy of a dead job: its key, value and headers, and further headers with its origin and reason as text. It gets
 /// a new timestamp, so that the dead topic's retention counts from the job's death.
@@ -53,6 +57,19 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
     /// Returns the job of a letter, as it was put.
     static DeadLetter redriven(QueueReply.DyingRange dying, ConsumedRecord letter) {
         return of(dying, letter, content(letter, Set.of()));
+    }
+
+    /// Returns whether the job fits the limit without the letter's own headers, plain or compressed.
+    boolean jobFits(long bytesMax) {
+        var job = record.toBuilder().clearHeaders();
+        record.getHeadersList().stream()
+                .filter(header -> !header.getKey().startsWith(PREFIX))
+                .forEach(job::addHeaders);
+        return Stream.of(Compression.NONE, Compression.ZSTD).anyMatch(compression -> {
+            var batch = new RecordBatchBuilder(compression, Math.toIntExact(BatchFormat.HEADER_BYTES + bytes));
+            RecordCodec.append(batch, job.build(), 0);
+            return batch.build().remaining() - BatchFormat.HEADER_BYTES <= bytesMax;
+        });
     }
 
     static String originTopic(ConsumedRecord letter) {

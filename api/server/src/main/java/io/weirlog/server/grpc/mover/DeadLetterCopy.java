@@ -196,6 +196,8 @@ final class DeadLetterCopy {
                         letter.receipt().settle(LATER),
                         Kind.KEY_REQUIRED,
                         "topic '%s' is compacted, and the job has no key".formatted(topic.name()));
+            } else if (letter.bytes() > limits.batchBytesMax() && !letter.jobFits(limits.batchBytesMax())) {
+                postpone(letter.receipt().settle(LATER), Kind.TOO_LARGE, tooLarge(letter, topic));
             } else if (letter.bytes() > limits.batchBytesMax()) {
                 // The job may have fitted its own topic only with compression. Leaders allow for the new headers.
                 write(topic, id, List.of(letter), Compression.COMPRESSION_ZSTD);
@@ -241,11 +243,14 @@ final class DeadLetterCopy {
                 default -> Kind.UNAVAILABLE;
             };
             var why = kind == Kind.TOO_LARGE
-                    ? "a copy of %d bytes exceeds max.message.bytes of topic '%s'"
-                            .formatted(batch.getFirst().bytes(), topic.name())
+                    ? tooLarge(batch.getFirst(), topic)
                     : "a write to topic '%s' failed: %s".formatted(topic.name(), problem.getMessage());
             batch.forEach(letter -> postpone(letter.receipt().settle(LATER), kind, why));
         }
+    }
+
+    private static String tooLarge(DeadLetter letter, TopicImage topic) {
+        return "a copy of %d bytes exceeds max.message.bytes of topic '%s'".formatted(letter.bytes(), topic.name());
     }
 
     private void postpone(Settlement later, Kind kind, String why) {

@@ -230,8 +230,10 @@ abstract class MoverScenarios {
         new Random(1).nextBytes(noise);
         for (int partition = 0; partition < SomeQueue.PARTITIONS; partition++) {
             var put = queue.request(0).setPartition(partition);
-            put.addRecordsBuilder().setValue(ByteString.copyFrom(noise));
+            // The job fills a batch exactly.
+            put.addRecordsBuilder().setValue(ByteString.copyFrom(noise, 0, 1930));
             queue.put(put);
+            put.getRecordsBuilder(0).setValue(ByteString.copyFrom(noise));
             assertEquals(
                     ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
                     SomeQueue.refusal(() -> queue.put(put.setTopic(queue.deadTopic()))));
