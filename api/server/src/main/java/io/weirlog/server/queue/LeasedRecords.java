@@ -92,7 +92,7 @@ public final class LeasedRecords {
                 return cached.get();
             }
             // Retried jobs are scattered, so the records after them are of no use.
-            if (wantedBytes >= UNCACHED_BYTES || range.attempt() > 1 || round == 2) {
+            if (Math.max(wantedBytes, range.bytes()) >= UNCACHED_BYTES || range.attempt() > 1 || round == 2) {
                 return fetch(range, from, (int) Math.min(READ_BYTES_MAX, wantedBytes + wantedBytes / 8));
             }
             var own = new CompletableFuture<RecordChunk>();

@@ -29,6 +29,7 @@ class LeasedRecordsTest implements LeasedRecords.Source {
     private final AtomicLong nanos = new AtomicLong();
     private final LeasedRecords records = new LeasedRecords(this, 8 << 20, nanos::get);
     private int leaderEpoch;
+    private int recordsPerReadMax = Integer.MAX_VALUE;
 
     /// A log in which compaction has taken each seventh record.
     private static List<ConsumedRecord> log(int partition, long from, long to, int epoch) {
@@ -50,7 +51,7 @@ class LeasedRecordsTest implements LeasedRecords.Source {
     @Override
     public RecordChunk read(TopicPartition id, long from, LeaderEpoch epoch, int bytesMax) {
         reads.incrementAndGet();
-        long end = from + Math.max(1, bytesMax / VALUE_BYTES);
+        long end = from + Math.clamp(bytesMax / VALUE_BYTES, 1, recordsPerReadMax);
         return new RecordChunk(
                 from,
                 end,
@@ -86,6 +87,14 @@ class LeasedRecordsTest implements LeasedRecords.Source {
         check(0, 0, 1, 0);
         IntStream.range(0, 1_024).forEach(offset -> check(0, offset ^ 31, 1, 0));
         assertEquals(4, reads.get());
+    }
+
+    @Test
+    void theRestOfALargeRangeDoesNotFillTheCache() {
+        recordsPerReadMax = 90;
+        check(0, 0, 100, 0);
+        check(0, 150, 1, 0);
+        assertEquals(3, reads.get());
     }
 
     @Test
