@@ -7,7 +7,7 @@ import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Tells an outage from a job that crashes its workers.
+/// Distinguishes an outage from a job that crashes its workers.
 ///
 /// A worker that reports a failure has survived the job, so the job is retried in full batches. A delivery that ends
 /// without a report is a crash. All jobs of that worker become suspects and run alone, so that only the guilty one

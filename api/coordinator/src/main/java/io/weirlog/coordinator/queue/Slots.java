@@ -204,8 +204,11 @@ final class Slots {
             }
             case Slot.Waiting _ -> {
                 timed.set(open, contained);
-                waiting.set(open, contained);
-                waitingRecords += count;
+                // A suspect is never parked, because the jobs of a page share their state and their deliveries.
+                if (!slot.isSuspect()) {
+                    waiting.set(open, contained);
+                    waitingRecords += count;
+                }
             }
             case Slot.Pending _ -> byProducer.set(open, contained);
         }

@@ -222,8 +222,11 @@ final class JobModel {
                 totals = totals.plus(Totals.Kind.RETRIED, ofMover ? 0 : 1);
                 waitFor(job, after.orElse(backoffMillis(job)));
             }
-            case Verdict.Lost _ -> {
+            case Verdict.Lost(var retry) -> {
                 totals = totals.plus(Totals.Kind.RETRIED, 1);
+                int earlier = job.crashes;
+                waitFor(job, retry.afterMillis().orElse(backoffMillis(job)));
+                job.crashes = earlier;
                 crash(job);
             }
             case Verdict.Extend(var wished, var _) -> {

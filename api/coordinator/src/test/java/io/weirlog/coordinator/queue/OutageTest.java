@@ -149,6 +149,20 @@ class OutageTest {
     }
 
     @Test
+    void aCrashedJobThatWaitsAmongParkedRetriesStillRunsAlone() {
+        createWithDefaults();
+        put(bench.mail, BATCH + 1);
+        var retry = new Verdict.Retry(OptionalLong.of(10_000), "");
+        bench.settle(bench.take(BATCH).getFirst().settle(retry));
+        bench.settle(bench.take(1).getFirst().settle(new Verdict.Lost(retry)));
+        bench.pass(20_000);
+        var first = bench.take(2 * BATCH);
+        assertEquals("mail 500-501", bench.text(first));
+        assertTrue(first.getFirst().suspect());
+        assertEquals("mail 0-500", bench.text(bench.take(2 * BATCH)));
+    }
+
+    @Test
     void aNewCoordinatorKnowsHowLongAJobWasHeld() {
         createWithDefaults();
         put(bench.mail, 1);

@@ -134,7 +134,10 @@ final class SimWorker {
             case 0 -> new Verdict.Bury("malformed");
             case 1, 2 -> new Verdict.Extend(millis);
             case 3 -> sim.fails(25) ? Verdict.UNREADABLE : Verdict.GIVE_BACK;
-            case 4 -> sim.fails(50) ? new Verdict.Lost("") : new Verdict.Retry(OptionalLong.of(0), "");
+            case 4 ->
+                sim.fails(50)
+                        ? new Verdict.Lost(new Verdict.Retry(millis, ""))
+                        : new Verdict.Retry(OptionalLong.of(0), "");
             default -> new Verdict.Retry(millis, "timeout");
         };
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// @param leaseMillis applies to takes that name no time
 /// @param attemptsMax a record dies when this many deliveries have failed
 /// @param backoffMillis the wait after the first retry; it doubles with each attempt, up to `backoffMillisMax`
-/// @param openMax the most records in slots; parked ones do not count
+/// @param openMax the most records in slots; below the default, parked retries count too
 /// @param ordered whether a record waits for earlier ones with its key; changes only while none is open
 /// @param committedOnly whether aborted and undecided records are left out
 /// @param deadTopic receives dead records; without it they are only counted
