@@ -69,7 +69,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessMatrixTest {
     private static final String RESOURCE = "matrix";
     /// Not what only decides how much an answer tells.
-    private static final Pattern RIGHT = Pattern.compile("(, or )?([A-Z_]{4,}) (?:some )?(every )?"
+    private static final Pattern RIGHT = Pattern.compile("(, or )?([A-Z_]{4,}) (?:some |each affected )?(every )?"
             + "(topic|group|cluster|transactional id)(?! for each (?:offset|partition))");
 
     private static final Map<String, MethodDescriptor<?, ?>> METHODS = Stream.of(
