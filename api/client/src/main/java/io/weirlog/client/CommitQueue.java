@@ -71,7 +71,7 @@ final class CommitQueue {
         }
         var requests = underway;
         underway = List.of();
-        var passes = answer.hasProblem() && ReconnectingStream.mayPass(answer.getProblem(), attempts + 1);
+        var passes = answer.hasProblem() && ReconnectingStream.isRetriable(answer.getProblem(), attempts + 1);
         if (passes && requests.stream().anyMatch(request -> nowNanos - request.untilNanos() < 0)) {
             waiting.addAll(0, requests);
             pausing = true;

@@ -74,7 +74,7 @@ final class GroupCommitter {
             logFailure(commit(begun).whenComplete((nothing, failure) -> {
                 if (failure != null
                         && Futures.cause(failure) instanceof WeirlogException known
-                        && ReconnectingStream.mayPass(known.problem(), 1)) {
+                        && ReconnectingStream.isRetriable(known.problem(), 1)) {
                     begunFailed = true;
                 }
             }));

@@ -57,7 +57,7 @@ public final class GroupProcessor implements AutoCloseable {
         try {
             records = consumer.poll(POLL);
         } catch (WeirlogException e) {
-            if (!ReconnectingStream.mayPass(e.problem(), 1)) {
+            if (!ReconnectingStream.isRetriable(e.problem(), 1)) {
                 throw e;
             }
             LOG.warn("cannot read, trying again: {}", e.getMessage());

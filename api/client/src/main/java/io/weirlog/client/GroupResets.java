@@ -23,7 +23,7 @@ final class GroupResets {
     ///
     /// @throws WeirlogException if neither helps: the user has to decide
     void onProblem(PartitionReading reading, Problem problem) {
-        if (ReconnectingStream.mayPass(problem, 1)) {
+        if (ReconnectingStream.isRetriable(problem, 1)) {
             session.tryAgain(reading, problem);
             return;
         }

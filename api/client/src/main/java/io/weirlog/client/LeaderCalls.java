@@ -99,7 +99,7 @@ final class LeaderCalls {
         var trouble = Optional.<Problem>empty();
         for (var partition : asked) {
             var problem = Optional.ofNullable(problems.get(partition));
-            if (problem.filter(LeaderCalls::mayPass).isPresent()) {
+            if (problem.filter(LeaderCalls::isRetriable).isPresent()) {
                 trouble = problem;
                 troubles.put(partition, problem.get());
                 pending.put(partition, Address.tryParse(problem.get().getMetadataOrDefault("leader_address", "")));
@@ -112,7 +112,7 @@ final class LeaderCalls {
     }
 
     /// Returns whether the error is transient.
-    private static boolean mayPass(Problem problem) {
+    private static boolean isRetriable(Problem problem) {
         return !UnaryCalls.isAnswer(problem)
                 && RetryPolicy.DEFAULT.repeatable(problem, 1, Long.MAX_VALUE, 0) instanceof RetryPolicy.Retry;
     }

@@ -172,7 +172,7 @@ public final class PartitionImport implements AutoCloseable {
                 if (RetryPolicy.isConnectionLoss(ended.problem())) {
                     calls.connections().unreachable(current.address(), current.channel());
                 }
-                if (!RetryPolicy.DEFAULT.mayPass(ended.problem())) {
+                if (!RetryPolicy.DEFAULT.isRetriable(ended.problem())) {
                     throw WeirlogException.of(ended.problem());
                 }
                 again(ended.problem());
@@ -266,7 +266,7 @@ public final class PartitionImport implements AutoCloseable {
         // An unknown outcome is safe to retry, because the broker detects duplicates.
         if (answer.getFailure().getOutcome() != AppendOutcome.APPEND_OUTCOME_UNKNOWN
                 && !isMissingPredecessor(problem)
-                && !RetryPolicy.DEFAULT.mayPass(problem)) {
+                && !RetryPolicy.DEFAULT.isRetriable(problem)) {
             throw WeirlogException.of(problem.toBuilder()
                     .setMessage("the batch at offset " + offset + " of " + partition + ": " + problem.getMessage())
                     .build());

@@ -222,7 +222,7 @@ final class ReconnectingStream {
         delayNext(nowNanos);
         var givesUp = nowNanos - lostSinceNanos
                 >= connections.config().requestTimeout().toNanos();
-        if (givesUp || !(mayPass(problem, losses) || owner.outlives(problem))) {
+        if (givesUp || !(isRetriable(problem, losses) || owner.outlives(problem))) {
             losses = 0;
             owner.refused(problem);
             throw WeirlogException.of(problem);
@@ -239,7 +239,7 @@ final class ReconnectingStream {
     }
 
     /// Returns whether the read error is transient.
-    static boolean mayPass(Problem problem, int attempts) {
+    static boolean isRetriable(Problem problem, int attempts) {
         return !UnaryCalls.isAnswer(problem)
                 && RetryPolicy.DEFAULT.repeatable(problem, attempts, Long.MAX_VALUE, 0) instanceof RetryPolicy.Retry;
     }

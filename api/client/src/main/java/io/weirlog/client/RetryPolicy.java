@@ -28,7 +28,7 @@ record RetryPolicy(Backoff backoff) {
     /// Give up; for reads the outcome is always `NOT_APPENDED`.
     record Fail(AppendOutcome outcome) implements Decision {}
 
-    private enum Hope {
+    private enum RetryAction {
         WAIT,
         REFRESH,
         NONE
@@ -57,8 +57,8 @@ record RetryPolicy(Backoff backoff) {
     }
 
     private Decision again(Problem problem, int attempts, long remainingMillis, double jitter) {
-        var hope = hope(problem);
-        if (hope == Hope.NONE) {
+        var action = action(problem);
+        if (action == RetryAction.NONE) {
             return new Fail(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED);
         }
         var leaderIsNamed = problem.getMetadataMap().containsKey("leader_address");
@@ -69,12 +69,12 @@ record RetryPolicy(Backoff backoff) {
         }
         return delayMillis >= remainingMillis
                 ? new Fail(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED)
-                : new Retry(delayMillis, hope == Hope.REFRESH);
+                : new Retry(delayMillis, action == RetryAction.REFRESH);
     }
 
     /// Whether the same request may succeed another time.
-    boolean mayPass(Problem problem) {
-        return hope(problem) != Hope.NONE;
+    boolean isRetriable(Problem problem) {
+        return action(problem) != RetryAction.NONE;
     }
 
     /// The growing delay before retry number `attempts`.
@@ -88,7 +88,7 @@ record RetryPolicy(Backoff backoff) {
                 && problem.getCode() == Status.Code.UNAVAILABLE.value();
     }
 
-    private static Hope hope(Problem problem) {
+    private static RetryAction action(Problem problem) {
         return switch (problem.getReason()) {
             case ERROR_REASON_NOT_LEADER,
                     ERROR_REASON_NO_LEADER,
@@ -98,15 +98,15 @@ record RetryPolicy(Backoff backoff) {
                     ERROR_REASON_UNKNOWN_PARTITION,
                     ERROR_REASON_STORAGE_FAILED,
                     ERROR_REASON_LOGIN_EXPIRED,
-                    ERROR_REASON_SHUTTING_DOWN -> Hope.REFRESH;
+                    ERROR_REASON_SHUTTING_DOWN -> RetryAction.REFRESH;
             case ERROR_REASON_NOT_ENOUGH_REPLICAS,
                     ERROR_REASON_OVERLOADED,
                     ERROR_REASON_QUOTA_EXCEEDED,
                     ERROR_REASON_DISK_FULL,
                     ERROR_REASON_METADATA_UNAVAILABLE,
-                    ERROR_REASON_TIMED_OUT -> Hope.WAIT;
+                    ERROR_REASON_TIMED_OUT -> RetryAction.WAIT;
             case ERROR_REASON_UNSPECIFIED, UNRECOGNIZED ->
-                isConnectionLoss(problem) ? Hope.REFRESH : ifAdvised(problem);
+                isConnectionLoss(problem) ? RetryAction.REFRESH : ifAdvised(problem);
             case ERROR_REASON_TOPIC_ID_MISMATCH,
                     ERROR_REASON_NOT_LOGGED_IN,
                     ERROR_REASON_LOGIN_REFUSED,
@@ -181,7 +181,7 @@ record RetryPolicy(Backoff backoff) {
         };
     }
 
-    private static Hope ifAdvised(Problem problem) {
-        return problem.hasRetryDelay() ? Hope.WAIT : Hope.NONE;
+    private static RetryAction ifAdvised(Problem problem) {
+        return problem.hasRetryDelay() ? RetryAction.WAIT : RetryAction.NONE;
     }
 }

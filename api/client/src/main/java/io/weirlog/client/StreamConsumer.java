@@ -197,7 +197,7 @@ final class StreamConsumer extends ReadingConsumer {
             ledElsewhere.put(reading.partition(), elsewhere.get());
             return;
         }
-        if (ReconnectingStream.mayPass(problem, 1)) {
+        if (ReconnectingStream.isRetriable(problem, 1)) {
             session.tryAgain(reading, problem);
             return;
         }

@@ -221,7 +221,7 @@ final class TransactionSession {
         var problem = why.problem();
         var message = "nothing of the transaction of '" + options.transactionalId() + "' was written: "
                 + problem.getMessage();
-        return mayPass(problem)
+        return isRetriable(problem)
                 ? new TransactionAbortedException(message + " (run it again)", problem, why)
                 : new WeirlogException(message, problem, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, why);
     }
@@ -234,9 +234,9 @@ final class TransactionSession {
                 || reason == ErrorReason.ERROR_REASON_TRANSACTION_ABORTED;
     }
 
-    private static boolean mayPass(Problem problem) {
+    private static boolean isRetriable(Problem problem) {
         return !UnaryCalls.isAnswer(problem)
-                && (RetryPolicy.DEFAULT.mayPass(problem)
+                && (RetryPolicy.DEFAULT.isRetriable(problem)
                         || UnaryCalls.isSilence(problem)
                         || problem.getCode() == Status.Code.ABORTED.value()
                         || problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER

@@ -62,7 +62,8 @@ public class WeirlogException extends RuntimeException {
         if (outcome != AppendOutcome.APPEND_OUTCOME_NOT_APPENDED) {
             return " (the records may be in the log: look before sending them again)";
         }
-        return RetryPolicy.DEFAULT.mayPass(problem) || problem.getReason() == ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH
+        return RetryPolicy.DEFAULT.isRetriable(problem)
+                        || problem.getReason() == ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH
                 ? " (the records are not in the log; they can be sent again)"
                 : " (the records are not in the log)";
     }
