@@ -10,7 +10,7 @@ import io.weirlog.client.AccessOperation;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.server.explain.Finding;
-import io.weirlog.server.explain.Words;
+import io.weirlog.server.explain.FindingTexts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -89,7 +89,7 @@ class SuggestedCommandsTest {
                         "^weirlog (explain|consume|acl|queue kick|\\w+ (list|describe|status|info|get|create|add))\\b"
                                 + "|--dry-run|--status|^weirlog archive repair (?!.*--give-up)")
                 .asPredicate();
-        SomeFindings.about("orders", "billing").map(Words::of).forEach(text -> {
+        SomeFindings.about("orders", "billing").map(FindingTexts::of).forEach(text -> {
             var last = text.commands().stream().dropWhile(harmless).toList();
             assertEquals(Set.copyOf(last), text.warnings().keySet(), text::toString);
             assertTrue(last.isEmpty() || last.size() < text.commands().size(), text::toString);
@@ -100,13 +100,13 @@ class SuggestedCommandsTest {
     @Test
     void noTitleSaysHowLongItHasLasted() {
         SomeFindings.about("orders", "billing")
-                .map(finding -> Words.of(finding).what())
+                .map(finding -> FindingTexts.of(finding).what())
                 .forEach(what -> assertFalse(what.contains("for 1 min 30 s"), what));
     }
 
     private static List<String> commands(String topic, String name) {
         return SomeFindings.about(topic, name)
-                .flatMap(finding -> Words.of(finding).commands().stream())
+                .flatMap(finding -> FindingTexts.of(finding).commands().stream())
                 .toList();
     }
 

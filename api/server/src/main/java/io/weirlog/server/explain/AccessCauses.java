@@ -55,7 +55,7 @@ public final class AccessCauses {
     /// Explains a user's credentials and roles.
     public static Explanation explainUser(AccessImage access, String principal, boolean isSuper, Instant now) {
         return Explanation.of(
-                AccessWords.summary(access, principal, isSuper),
+                AccessTexts.summary(access, principal, isSuper),
                 // A super user may be known by the configuration alone.
                 isSuper ? expiredTokens(access, principal, now) : ofUser(access, principal, now),
                 0);
@@ -71,7 +71,7 @@ public final class AccessCauses {
             FixedRights.Result verdict,
             Instant now) {
         return Explanation.of(
-                AccessWords.summary(principal, explained, verdict),
+                AccessTexts.summary(principal, explained, verdict),
                 verdict == FixedRights.Result.OPEN
                         ? ofAccess(access, principal, explained, now)
                         : expiredTokens(access, principal, now),

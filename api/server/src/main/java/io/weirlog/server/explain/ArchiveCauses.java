@@ -62,15 +62,15 @@ public final class ArchiveCauses {
     public static List<String> notices(Snapshot snapshot) {
         var keeps = snapshot.answers().archiveStores().stream()
                 .filter(BrokerArchiveStatus::hasLongerKeep)
-                .map(broker ->
-                        "Broker " + broker.getBrokerId() + " has a shorter archive.keep.ms than another one, whose "
-                                + Words.time(Duration.ofMillis(ProtoTimes.millis(broker.getLongerKeep()))) + " apply.");
+                .map(broker -> "Broker " + broker.getBrokerId()
+                        + " has a shorter archive.keep.ms than another one, whose "
+                        + FindingTexts.time(Duration.ofMillis(ProtoTimes.millis(broker.getLongerKeep()))) + " apply.");
         var marks = snapshot.answers().reports().stream()
                 .flatMap(report -> report.vitals().archive().getForgottenMarksList().stream())
                 .distinct();
         return Stream.concat(
                         of(snapshot.answers()).stream()
-                                .map(finding -> ArchiveWords.of(finding).what()),
+                                .map(finding -> ArchiveTexts.of(finding).what()),
                         Stream.concat(keeps, marks))
                 .toList();
     }

@@ -23,7 +23,8 @@ public final class CutRecords {
         return Optional.of(HealthProblem.newBuilder()
                 .setKind(HealthProblemKind.HEALTH_PROBLEM_KIND_CUT_RECORDS)
                 .setCount(lost.size())
-                .setMessage("records that may have been acknowledged were cut from " + Words.count(lost.size(), "log")
+                .setMessage("records that may have been acknowledged were cut from "
+                        + FindingTexts.count(lost.size(), "log")
                         + ":\n  "
                         + String.join("\n  ", lost.stream().limit(NAMED_MAX).toList()) + "\n  " + REMEDY)
                 .build());

@@ -54,8 +54,8 @@ public final class Explanations {
         groups.forEach(group -> findings.addAll(GroupCauses.serious(group, snapshot.stalled(group.getGroupId()), now)));
         return Explanation.traced(
                 "The cluster has "
-                        + Words.count(image.brokers().size(), "broker") + " and "
-                        + Words.count(image.partitionCount(), "partition") + ".",
+                        + FindingTexts.count(image.brokers().size(), "broker") + " and "
+                        + FindingTexts.count(image.partitionCount(), "partition") + ".",
                 image,
                 findings,
                 more);
@@ -127,7 +127,8 @@ public final class Explanations {
         findings.addAll(ClusterCauses.awayBehind(snapshot, findings));
         return Explanation.traced(
                 "Topic " + topic.name() + " has "
-                        + Words.count(topic.partitions().size(), "partition") + ": " + led + " with a leader, " + whole
+                        + FindingTexts.count(topic.partitions().size(), "partition") + ": " + led + " with a leader, "
+                        + whole
                         + " with all replicas in sync.",
                 snapshot.image(),
                 findings,
@@ -161,7 +162,8 @@ public final class Explanations {
                                 .map(leader -> " is led by broker " + leader)
                                 .orElse(" has no leader")
                         + "; " + partition.inSyncReplicas().size() + " of "
-                        + Words.count(partition.settledReplicas().size(), "replica") + " in sync" + moving(partition)
+                        + FindingTexts.count(partition.settledReplicas().size(), "replica") + " in sync"
+                        + moving(partition)
                         + ".")
                 .orElse("Partition " + name + " no longer exists.");
     }
@@ -170,7 +172,8 @@ public final class Explanations {
         return partition.reassignment().isEmpty()
                 ? ""
                 : "; it is being reassigned to "
-                        + Words.brokers(partition.reassignment().orElseThrow().target());
+                        + FindingTexts.brokers(
+                                partition.reassignment().orElseThrow().target());
     }
 
     /// @param asked partitions that need the broker, or lack its replica, for which the snapshot was taken
@@ -221,7 +224,7 @@ public final class Explanations {
                         .filter(voters -> voters.againstStopOf(id.value()).isEmpty())
                         .isPresent();
         return "Broker " + id + (broker.get().draining() ? " is draining" : " is online") + ", leads "
-                + Words.count(led, "partition")
+                + FindingTexts.count(led, "partition")
                 + (canStop ? ", and can be stopped now." : ", and should not be stopped now.")
                 + (snapshot.answers().of(id).isPresent() || snapshot.isSilent(id)
                         ? ""
@@ -257,7 +260,7 @@ public final class Explanations {
 
     /// Explains a group by its coordinator's answer alone.
     public static Explanation group(DescribeGroupResponse group, Instant now) {
-        return Explanation.of(GroupWords.summary(group), GroupCauses.of(group, List.of(), now), 0);
+        return Explanation.of(GroupTexts.summary(group), GroupCauses.of(group, List.of(), now), 0);
     }
 
     /// @param unanswered the group's partitions whose leaders did not answer, for which the snapshot was taken
@@ -265,20 +268,20 @@ public final class Explanations {
             DescribeGroupResponse group, Snapshot snapshot, Collection<TopicPartition> unanswered, Instant now) {
         var outside = both(blocking(snapshot, unanswered), GroupCauses.obstacles(group, snapshot));
         var own = GroupCauses.of(group, snapshot.stalled(group.getGroupId()), now);
-        return Explanation.of(GroupWords.summary(group), both(outside, own), 0);
+        return Explanation.of(GroupTexts.summary(group), both(outside, own), 0);
     }
 
     /// @param blocking the findings that block the transaction's partitions
     public static Explanation transaction(
             DescribeTransactionResponse transaction, List<? extends PartitionFinding> blocking) {
         return Explanation.of(
-                TransactionWords.summary(transaction), both(blocking, TransactionCauses.of(transaction)), 0);
+                TransactionTexts.summary(transaction), both(blocking, TransactionCauses.of(transaction)), 0);
     }
 
     /// @param finding the finding that the coordinator is unavailable
     /// @param blocking the findings that block the coordinator's partition
     public static Explanation noCoordinator(Finding finding, List<? extends PartitionFinding> blocking) {
-        return Explanation.of(Words.of(finding).what(), both(blocking, List.of(finding)), 0);
+        return Explanation.of(FindingTexts.of(finding).what(), both(blocking, List.of(finding)), 0);
     }
 
     private static List<Finding> both(List<? extends Finding> first, List<? extends Finding> second) {

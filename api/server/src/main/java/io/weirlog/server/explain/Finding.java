@@ -2,7 +2,7 @@ package io.weirlog.server.explain;
 
 import java.util.Optional;
 
-/// An observed condition, with the known facts about its cause. [Words] turns it into text.
+/// An observed condition, with the known facts about its cause. [FindingTexts] turns it into text.
 public sealed interface Finding
         permits AccessFinding,
                 ArchiveFinding,

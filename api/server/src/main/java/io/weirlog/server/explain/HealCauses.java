@@ -33,7 +33,7 @@ public final class HealCauses {
     public static List<String> notices(Snapshot snapshot) {
         return of(snapshot, _ -> true).stream()
                 .limit(NOTICES_MAX)
-                .map(HealWords::of)
+                .map(HealTexts::of)
                 .map(text -> String.join(" ", text.what(), text.cause(), text.remedy()))
                 .toList();
     }

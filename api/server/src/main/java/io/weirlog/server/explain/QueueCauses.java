@@ -28,7 +28,7 @@ public final class QueueCauses {
         addHeldRetention(queue, image, findings);
         addBacklog(queue, now, findings);
         addLosses(queue, findings);
-        return Explanation.of(QueueWords.summary(queue.getSummary()), findings, 0);
+        return Explanation.of(QueueTexts.summary(queue.getSummary()), findings, 0);
     }
 
     private static void addObstacles(DescribeQueueResponse queue, List<Finding> findings) {

@@ -71,10 +71,10 @@ public final class QuotaCauses {
     /// script that waits for a healthy cluster.
     public static List<String> notices(Snapshot snapshot) {
         var all = Stream.concat(
-                        of(snapshot).stream().map(QuotaWords::notice),
+                        of(snapshot).stream().map(QuotaTexts::notice),
                         TopicQuotaUse.ofPartitions(snapshot.image()).stream()
                                 .filter(TopicQuotaUse::full)
-                                .map(QuotaWords::partitionNotice))
+                                .map(QuotaTexts::partitionNotice))
                 .toList();
         if (all.size() <= NOTICES_MAX) {
             return all;

@@ -23,7 +23,7 @@ public final class Severities {
     private Severities() {}
 
     public static FindingSeverity of(Finding finding) {
-        var kind = Words.of(finding).kind();
+        var kind = FindingTexts.of(finding).kind();
         if (CRITICAL.contains(kind)
                 || (finding instanceof PartitionFinding partition && PartitionCauses.isUnserved(partition))
                 || (finding instanceof PartitionFinding.Damaged damaged

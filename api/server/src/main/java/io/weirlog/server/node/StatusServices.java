@@ -11,11 +11,11 @@ import io.weirlog.server.delay.DelayedCounts;
 import io.weirlog.server.explain.TroubleTimes;
 import io.weirlog.server.grpc.admin.ClusterApi;
 import io.weirlog.server.grpc.admin.ExplainApi;
-import io.weirlog.server.grpc.admin.FlappingReplicas;
 import io.weirlog.server.grpc.admin.RecoveryApi;
-import io.weirlog.server.grpc.admin.Snapshots;
 import io.weirlog.server.grpc.group.GroupServices;
 import io.weirlog.server.grpc.queue.QueueApi;
+import io.weirlog.server.health.ClusterStateCollector;
+import io.weirlog.server.health.FlappingReplicas;
 import io.weirlog.server.metrics.TopicRates;
 import io.weirlog.server.network.ClientConnections;
 import io.weirlog.server.queue.QueueMeters;
@@ -76,7 +76,7 @@ final class StatusServices implements BrokerPart {
         var nodes =
                 new NodeReports(broker.identity, node, metadata.controllers(), metadata.connections(), broker.executor);
         var quorum = metadata.quorumService();
-        var snapshots = new Snapshots(
+        var collector = new ClusterStateCollector(
                 broker.topics,
                 metadata.controllers(),
                 quorum::voters,
@@ -93,14 +93,14 @@ final class StatusServices implements BrokerPart {
         var cluster = new ClusterApi(
                 broker.facts,
                 metadata.requests(),
-                snapshots,
+                collector,
                 () -> queues.notices()
                         .thenApply(more ->
                                 Stream.concat(ports.stream(), more.stream()).toList()),
                 observations,
                 broker.executor);
         var explain = new ExplainApi(
-                snapshots, coordinators.groups.api(), coordinators.transactionApi, queues, broker.access.fixed());
+                collector, coordinators.groups.api(), coordinators.transactionApi, queues, broker.access.fixed());
         var recovery = new RecoveryApi(broker.topics, reports, metadata.requests(), broker.executor);
         forClients = List.of(
                 queues.definition(),

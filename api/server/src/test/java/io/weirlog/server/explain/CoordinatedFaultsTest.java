@@ -46,7 +46,7 @@ class CoordinatedFaultsTest {
     }
 
     private static FindingText first(Explanation explanation) {
-        return Words.of(explanation.findings().getFirst());
+        return FindingTexts.of(explanation.findings().getFirst());
     }
 
     @Test
@@ -150,7 +150,7 @@ class CoordinatedFaultsTest {
                 .build();
         var blocking = Explanations.blocking(scene.snapshot(), List.of(ORDERS));
         var kinds = Explanations.transaction(ending, blocking).findings().stream()
-                .map(finding -> Words.of(finding).kind())
+                .map(finding -> FindingTexts.of(finding).kind())
                 .toList();
         assertEquals(List.of(FindingKind.FINDING_KIND_NO_LEADER, FindingKind.FINDING_KIND_TRANSACTION_ENDING), kinds);
     }

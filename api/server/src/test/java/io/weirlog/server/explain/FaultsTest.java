@@ -41,7 +41,7 @@ class FaultsTest {
         assertTrue(!explanation.findings().isEmpty(), explanation::toString);
         var finding = explanation.findings().getFirst();
         assertEquals(Optional.of(Since.exactly(LATER)), finding.since(), finding::toString);
-        var telling = Words.of(finding);
+        var telling = FindingTexts.of(finding);
         assertEquals(kind, telling.kind(), telling::toString);
         return telling;
     }
@@ -114,7 +114,7 @@ class FaultsTest {
                         ArchiveVitals.getDefaultInstance(),
                         List.of()))
                 .says(TWO, WELL);
-        var told = Words.of(Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER)
+        var told = FindingTexts.of(Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER)
                 .findings()
                 .getFirst());
         assertEquals(FindingKind.FINDING_KIND_DIRECTORY_LATE, told.kind());
@@ -176,7 +176,7 @@ class FaultsTest {
                 List.of("The broker is down.", "The broker does not answer."),
                 explained.findings().stream()
                         .skip(1)
-                        .map(finding -> Words.of(finding).cause())
+                        .map(finding -> FindingTexts.of(finding).cause())
                         .toList());
     }
 
@@ -188,10 +188,10 @@ class FaultsTest {
                 .says(TWO, WELL);
         var explained = Explanations.broker(scene.snapshot(), ONE, List.of(ORDERS), 0, LATER);
         assertSays("should not be stopped now", explained.summary());
-        var needed = Words.of(explained.findings().getFirst());
+        var needed = FindingTexts.of(explained.findings().getFirst());
         assertEquals(FindingKind.FINDING_KIND_BROKER_NEEDED, needed.kind());
         assertSays("would fall below min.insync.replicas: orders-0", needed.cause());
-        var why = Words.of(explained.findings().getLast());
+        var why = FindingTexts.of(explained.findings().getLast());
         assertSays("on broker 3", why.what());
         assertEquals("The broker is down.", why.cause());
     }
@@ -220,7 +220,7 @@ class FaultsTest {
         var told = first(explained, FindingKind.FINDING_KIND_APPENDS_REFUSED);
         assertEquals("too large", told.cause());
         assertEquals("RECORD_TOO_LARGE", told.about().get("reason"));
-        var times = Words.of(explained.findings().getLast());
+        var times = FindingTexts.of(explained.findings().getLast());
         assertEquals("queue 4 ms, append 2 ms, replicate 1621 ms, respond 3 ms", times.cause());
         assertSays("Most of the time was spent in `replicate`", times.remedy());
     }
@@ -293,7 +293,7 @@ class FaultsTest {
                 List.of());
         scene.with(vitals).says(TWO, WELL);
         var told = Explanations.broker(scene.snapshot(), TWO, List.of(), 0, LATER).findings().stream()
-                .map(Words::of)
+                .map(FindingTexts::of)
                 .toList();
         assertEquals(
                 List.of(
@@ -327,7 +327,7 @@ class FaultsTest {
                         THREE,
                         NodeReport.ofVersion("0.2.0")));
         var told = Explanations.cluster(snapshot, List.of(), 0, List.of(), LATER).findings().stream()
-                .map(Words::of)
+                .map(FindingTexts::of)
                 .toList();
         assertEquals(FindingKind.FINDING_KIND_BROKER_RESTARTS, told.getFirst().kind());
         assertEquals("2", told.getFirst().about().get("broker_id"));

@@ -36,7 +36,7 @@ class LaggingGroupsTest {
     private List<String> findings(DescribeGroupResponse.Builder group) {
         return lagging.worst().stream()
                 .flatMap(one -> GroupCauses.serious(group.build(), one.getStalledList(), LATER).stream())
-                .map(finding -> Words.of(finding).what())
+                .map(finding -> FindingTexts.of(finding).what())
                 .toList();
     }
 

@@ -30,7 +30,7 @@ class ManyFindingsTest {
         var looked = troubled.subList(0, LOOKED_AT);
         var explained = Explanations.cluster(scene.snapshot(), looked, PARTITIONS - LOOKED_AT, List.of(), LATER);
         var kinds = explained.findings().stream()
-                .map(finding -> Words.of(finding).kind())
+                .map(finding -> FindingTexts.of(finding).kind())
                 .toList();
         assertEquals(
                 List.of(FindingKind.FINDING_KIND_BROKER_OUT_OF_SERVICE, FindingKind.FINDING_KIND_NO_LEADER),

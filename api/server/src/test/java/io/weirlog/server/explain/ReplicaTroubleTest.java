@@ -35,7 +35,7 @@ class ReplicaTroubleTest {
 
     private List<FindingText> found() {
         return Explanations.partition(scene.snapshot(), ORDERS).findings().stream()
-                .map(Words::of)
+                .map(FindingTexts::of)
                 .toList();
     }
 
@@ -72,7 +72,7 @@ class ReplicaTroubleTest {
         assertEquals("The broker does not answer.", told.cause());
         assertEquals(
                 told,
-                Words.of(
+                FindingTexts.of(
                         Explanations.append(scene.snapshot(), ORDERS).findings().getFirst()));
         // Of a follower that is too busy to answer there is nothing to tell.
         assertEquals(1, found().size(), found()::toString);
@@ -88,7 +88,7 @@ class ReplicaTroubleTest {
         assertEquals(
                 List.of(FindingKind.FINDING_KIND_BROKER_OUT_OF_SERVICE),
                 Explanations.cluster(scene.snapshot(), List.of(ORDERS), 0, List.of(), LATER).findings().stream()
-                        .map(finding -> Words.of(finding).kind())
+                        .map(finding -> FindingTexts.of(finding).kind())
                         .toList());
     }
 

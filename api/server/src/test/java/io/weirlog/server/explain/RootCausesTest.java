@@ -29,10 +29,11 @@ class RootCausesTest {
 
     private static String outline(Explanation explanation) {
         return explanation.roots().stream()
-                .map(root -> root.severity() + " " + Words.of(root.finding()).kind()
-                        + root.consequences().stream()
-                                .map(one -> Words.of(one).kind())
-                                .toList())
+                .map(root ->
+                        root.severity() + " " + FindingTexts.of(root.finding()).kind()
+                                + root.consequences().stream()
+                                        .map(one -> FindingTexts.of(one).kind())
+                                        .toList())
                 .collect(Collectors.joining("; "))
                 .replaceAll("FINDING_(KIND|SEVERITY)_", "");
     }
@@ -75,7 +76,7 @@ class RootCausesTest {
             assertEquals("WARNING LISTENER_MISSING[]", outline(explained));
             assertEquals(
                     "Set " + key + " on broker 1, and restart it.",
-                    Words.of(explained.findings().getFirst()).remedy());
+                    FindingTexts.of(explained.findings().getFirst()).remedy());
         }
         assertEquals(
                 "",
@@ -117,6 +118,6 @@ class RootCausesTest {
                 List.of(ONE),
                 List.of(),
                 Optional.of(TWO).filter(_ -> hasCandidate));
-        assertEquals(hasCandidate, PartitionWords.remedy(List.of(offline)).contains("--unclean"));
+        assertEquals(hasCandidate, PartitionTexts.remedy(List.of(offline)).contains("--unclean"));
     }
 }

@@ -15,6 +15,7 @@ import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.AccessTranslation;
+import io.weirlog.server.security.TokenEviction;
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterCapacityQuotaRequest;
 import io.weirlog.v1.AlterCapacityQuotaResponse;

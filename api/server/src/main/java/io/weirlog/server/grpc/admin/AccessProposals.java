@@ -15,6 +15,7 @@ import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AccessTranslation;
+import io.weirlog.server.security.LockoutCheck;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.TokenSummary;
 import io.weirlog.wire.Problems;

@@ -29,6 +29,9 @@ import io.weirlog.server.explain.StrayNotices;
 import io.weirlog.server.explain.TlsCauses;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.grpc.auth.CallRights;
+import io.weirlog.server.health.ClusterHealth;
+import io.weirlog.server.health.ClusterStateCollector;
+import io.weirlog.server.health.ReplicaCounts;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -71,7 +74,7 @@ public final class ClusterApi {
     private final TopicLookup topics;
     private final Controllers controllers;
     private final MetadataRequests requests;
-    private final Snapshots snapshots;
+    private final ClusterStateCollector collector;
     private final Supplier<CompletableFuture<List<String>>> notices;
     private final HistoryCalls history;
     private final ObservationCalls observations;
@@ -84,15 +87,15 @@ public final class ClusterApi {
     public ClusterApi(
             NodeFacts facts,
             MetadataClient metadata,
-            Snapshots snapshots,
+            ClusterStateCollector collector,
             Supplier<CompletableFuture<List<String>>> notices,
             BrokerObservations observations,
             Executor executor) {
         this.facts = facts;
-        this.topics = snapshots.topics();
-        this.controllers = snapshots.controllers();
+        this.topics = collector.topics();
+        this.controllers = collector.controllers();
         this.requests = new MetadataRequests(metadata, executor);
-        this.snapshots = snapshots;
+        this.collector = collector;
         this.notices = notices;
         this.history = new HistoryCalls(topics, observations);
         this.observations = new ObservationCalls(topics, observations);
@@ -111,7 +114,7 @@ public final class ClusterApi {
                 .async(ClusterServiceGrpc.getListDirectoriesMethod(), _ -> observations.listDirectories())
                 .async(
                         ClusterServiceGrpc.getDescribeArchiveMethod(),
-                        new ArchiveDescriptions(topics, snapshots.reports())::describe)
+                        new ArchiveDescriptions(topics, collector.reports())::describe)
                 .async(ClusterServiceGrpc.getListClientsMethod(), observations::listClients)
                 .async(ClusterServiceGrpc.getScrubTopicMethod(), scrubs::scrub)
                 .async(ClusterServiceGrpc.getRepairArchiveMethod(), archiveRepairs::repair)
@@ -131,7 +134,7 @@ public final class ClusterApi {
         var image = topics.image();
         var rights = CallRights.current();
         var nodes = request.getWithVersions()
-                ? snapshots.nodes().ask(image)
+                ? collector.nodes().ask(image)
                 : CompletableFuture.completedFuture(Map.<BrokerId, NodeReport>of());
         return nodes.thenApply(known -> description(image, request, rights, known));
     }
@@ -196,7 +199,7 @@ public final class ClusterApi {
 
     private CompletableFuture<CheckHealthResponse> checkHealth() {
         var leaderless = LeaderlessPartitions.in(topics.image(), ClusterHealth.EXPLAINED_MAX);
-        return snapshots.takeWithLiveNodes(leaderless).thenCombine(notices.get(), ClusterApi::health);
+        return collector.takeWithLiveNodes(leaderless).thenCombine(notices.get(), ClusterApi::health);
     }
 
     private static CheckHealthResponse health(Snapshot snapshot, List<String> notices) {
@@ -217,7 +220,7 @@ public final class ClusterApi {
     private CompletableFuture<CheckStopResponse> checkStop(CheckStopRequest request) {
         var image = topics.image();
         var broker = Brokers.require(image, request.getBrokerId());
-        return snapshots
+        return collector
                 .voters()
                 .get()
                 .thenApply(quorum ->

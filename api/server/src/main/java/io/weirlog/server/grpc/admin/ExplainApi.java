@@ -24,6 +24,7 @@ import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.grpc.group.GroupsApi;
 import io.weirlog.server.grpc.queue.QueueApi;
 import io.weirlog.server.grpc.transaction.TransactionApi;
+import io.weirlog.server.health.ClusterStateCollector;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.request.ProblemException;
@@ -55,15 +56,19 @@ public final class ExplainApi {
     private static final int PARTITIONS_ASKED_MAX = 200;
 
     private final TopicLookup topics;
-    private final Snapshots snapshots;
+    private final ClusterStateCollector collector;
     private final CoordinatorAnswers coordinators;
     private final UserExplanations users;
 
     public ExplainApi(
-            Snapshots snapshots, GroupsApi groups, TransactionApi transactions, QueueApi queues, FixedRights fixed) {
+            ClusterStateCollector collector,
+            GroupsApi groups,
+            TransactionApi transactions,
+            QueueApi queues,
+            FixedRights fixed) {
         this.users = new UserExplanations(fixed);
-        this.topics = snapshots.topics();
-        this.snapshots = snapshots;
+        this.topics = collector.topics();
+        this.collector = collector;
         this.coordinators = new CoordinatorAnswers(groups, transactions, queues);
     }
 
@@ -92,7 +97,7 @@ public final class ExplainApi {
 
     /// Takes a snapshot of the partitions, including the transactional ids of their open transactions.
     private CompletableFuture<Snapshot> snapshot(Collection<TopicPartition> partitions) {
-        return named(snapshots.take(partitions));
+        return named(collector.take(partitions));
     }
 
     private CompletableFuture<Snapshot> named(CompletableFuture<Snapshot> taken) {
@@ -110,7 +115,7 @@ public final class ExplainApi {
     private CompletableFuture<Explanation> cluster() {
         var troubled = PartitionCauses.inTrouble(topics.image());
         var asked = first(troubled);
-        var taken = snapshots.takeWithNodes(asked);
+        var taken = collector.takeWithNodes(asked);
         return named(taken)
                 .thenCombine(
                         coordinators.laggingGroups(taken),
@@ -185,7 +190,7 @@ public final class ExplainApi {
         var unanswered = unanswered(group);
         return unanswered.isEmpty() && !GroupCauses.isBehind(group)
                 ? CompletableFuture.completedFuture(Explanations.group(group, Instant.now()))
-                : snapshots
+                : collector
                         .take(unanswered)
                         .thenApply(snapshot -> Explanations.group(group, snapshot, unanswered, Instant.now()));
     }
@@ -237,7 +242,7 @@ public final class ExplainApi {
     private CompletableFuture<List<PartitionFinding>> blocking(List<TopicPartition> partitions) {
         return partitions.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : snapshots.take(partitions).thenApply(snapshot -> Explanations.blocking(snapshot, partitions));
+                : collector.take(partitions).thenApply(snapshot -> Explanations.blocking(snapshot, partitions));
     }
 
     /// Returns the group's partitions whose leaders reported no high watermark.

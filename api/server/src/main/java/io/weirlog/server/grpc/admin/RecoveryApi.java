@@ -10,7 +10,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.image.PartitionReview;
 import io.weirlog.server.explain.RecoveryFinding;
-import io.weirlog.server.explain.RecoveryWords;
+import io.weirlog.server.explain.RecoveryTexts;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -117,7 +117,7 @@ public final class RecoveryApi {
     private void requireResumed(BrokerReports.Answers answers) {
         var reason = RecoveryFinding.resumeReason(topics.image(), answers);
         if (reason.isPresent()) {
-            throw ProblemException.invalid("the recovery cannot end yet. " + RecoveryWords.resume(reason.get()));
+            throw ProblemException.invalid("the recovery cannot end yet. " + RecoveryTexts.resume(reason.get()));
         }
         if (!answers.silent().isEmpty()) {
             throw ProblemException.invalid(

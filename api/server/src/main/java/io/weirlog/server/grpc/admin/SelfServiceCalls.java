@@ -13,6 +13,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.AccessTranslation;
 import io.weirlog.server.security.FixedRights;
+import io.weirlog.server.security.TokenEviction;
 import io.weirlog.v1.ChangeOwnPasswordRequest;
 import io.weirlog.v1.ChangeOwnPasswordResponse;
 import io.weirlog.v1.CreateOwnTokenRequest;

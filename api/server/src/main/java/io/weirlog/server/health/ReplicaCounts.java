@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.admin;
+package io.weirlog.server.health;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataImage;
@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// How many partitions each broker leads, and has a replica of.
-final class ReplicaCounts {
+public final class ReplicaCounts {
     private final Map<BrokerId, Integer> led = new HashMap<>();
     private final Map<BrokerId, Integer> replicas = new HashMap<>();
 
     private ReplicaCounts() {}
 
-    static ReplicaCounts of(MetadataImage image) {
+    public static ReplicaCounts of(MetadataImage image) {
         var counts = new ReplicaCounts();
         for (var topic : image.topics()) {
             for (var partition : topic.partitions()) {
@@ -23,11 +23,11 @@ final class ReplicaCounts {
         return counts;
     }
 
-    int led(BrokerId broker) {
+    public int led(BrokerId broker) {
         return led.getOrDefault(broker, 0);
     }
 
-    int replicas(BrokerId broker) {
+    public int replicas(BrokerId broker) {
         return replicas.getOrDefault(broker, 0);
     }
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts of findings about the archive.
-final class ArchiveWords {
-    private ArchiveWords() {}
+final class ArchiveTexts {
+    private ArchiveTexts() {}
 
     static FindingText of(ArchiveFinding finding) {
         return switch (finding) {
@@ -32,8 +32,8 @@ final class ArchiveWords {
             case ArchiveFinding.Behind(var topic, var bytes, var lag, var problem) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_ARCHIVE_BEHIND,
-                        "The archive of topic " + topic + " is " + Words.time(lag) + " and " + Units.showSize(bytes)
-                                + " behind.",
+                        "The archive of topic " + topic + " is " + FindingTexts.time(lag) + " and "
+                                + Units.showSize(bytes) + " behind.",
                         problem.isEmpty()
                                 ? "A transaction is still open, or uploads are slower than appends."
                                 : "An upload failed in " + problem + ".",
@@ -47,7 +47,7 @@ final class ArchiveWords {
             case ArchiveFinding.CheckpointOverdue(var broker, var age) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_ARCHIVE_CHECKPOINT_OVERDUE,
-                        "The archive has had no checkpoint for " + Words.time(age)
+                        "The archive has had no checkpoint for " + FindingTexts.time(age)
                                 + ". A restored cluster would lack everything since.",
                         "The store or the controllers do not answer.",
                         "The log of broker " + broker + " gives the reason.",
@@ -74,7 +74,7 @@ final class ArchiveWords {
         return new FindingText(
                 FindingKind.FINDING_KIND_ARCHIVE_UNVERIFIED,
                 "The archive of topic " + finding.topic() + " cannot be verified or repaired; its last comparison is "
-                        + Words.time(finding.age()) + " old.",
+                        + FindingTexts.time(finding.age()) + " old.",
                 "The last attempt did not finish in " + finding.problem() + ".",
                 "Run `weirlog archive check` with the configurations of its replicas.",
                 List.of(Commands.weirlog("archive repair", finding.topic())),

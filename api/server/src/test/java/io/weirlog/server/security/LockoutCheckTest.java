@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.admin;
+package io.weirlog.server.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

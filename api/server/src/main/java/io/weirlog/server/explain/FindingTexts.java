@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Turns findings into text with a cause and a remedy.
-public final class Words {
+public final class FindingTexts {
     private static final int NAMED_MAX = 5;
 
-    private Words() {}
+    private FindingTexts() {}
 
     public static FindingText of(Finding finding) {
         return switch (finding) {
-            case ClusterFinding cluster -> ClusterWords.of(cluster);
-            case PartitionFinding partition -> PartitionWords.of(partition);
-            case QuotaFinding quota -> QuotaWords.of(quota);
-            case ThrottleFinding throttle -> QuotaWords.of(throttle);
-            case ArchiveFinding archive -> ArchiveWords.of(archive);
-            case SetupFinding setup -> SetupWords.of(setup);
-            case HealFinding heal -> HealWords.of(heal);
-            case RecoveryFinding recovery -> RecoveryWords.of(recovery);
-            case QueueFinding queue -> QueueWords.of(queue);
-            case GroupFinding group -> GroupWords.of(group);
-            case TransactionFinding transaction -> TransactionWords.of(transaction);
-            case AccessFinding access -> AccessWords.of(access);
+            case ClusterFinding cluster -> ClusterTexts.of(cluster);
+            case PartitionFinding partition -> PartitionTexts.of(partition);
+            case QuotaFinding quota -> QuotaTexts.of(quota);
+            case ThrottleFinding throttle -> QuotaTexts.of(throttle);
+            case ArchiveFinding archive -> ArchiveTexts.of(archive);
+            case SetupFinding setup -> SetupTexts.of(setup);
+            case HealFinding heal -> HealTexts.of(heal);
+            case RecoveryFinding recovery -> RecoveryTexts.of(recovery);
+            case QueueFinding queue -> QueueTexts.of(queue);
+            case GroupFinding group -> GroupTexts.of(group);
+            case TransactionFinding transaction -> TransactionTexts.of(transaction);
+            case AccessFinding access -> AccessTexts.of(access);
         };
     }
 

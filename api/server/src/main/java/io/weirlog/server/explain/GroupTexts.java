@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The texts of findings about groups.
-final class GroupWords {
-    private GroupWords() {}
+final class GroupTexts {
+    private GroupTexts() {}
 
     static FindingText of(GroupFinding finding) {
         var group = finding.group();
@@ -19,15 +19,15 @@ final class GroupWords {
             case GroupFinding.RevocationPending one ->
                 new FindingText(
                         FindingKind.FINDING_KIND_REVOCATION_PENDING,
-                        "Member " + one.member() + " has not released " + Words.partitions(one.partitions())
+                        "Member " + one.member() + " has not released " + FindingTexts.partitions(one.partitions())
                                 + (one.waiting().isEmpty()
                                         ? ""
-                                        : ": " + Words.names(one.waiting())
+                                        : ": " + FindingTexts.names(one.waiting())
                                                 + (one.waiting().size() == 1 ? " is" : " are") + " waiting")
                                 + ".",
-                        "It is still processing records, or hangs. Its last contact was " + Words.time(one.silent())
-                                + " ago.",
-                        "Wait: the partitions are reassigned in " + Words.time(one.fenced())
+                        "It is still processing records, or hangs. Its last contact was "
+                                + FindingTexts.time(one.silent()) + " ago.",
+                        "Wait: the partitions are reassigned in " + FindingTexts.time(one.fenced())
                                 + " at the latest. If this recurs, check how that member processes its records, or"
                                 + " restart it.",
                         describe,
@@ -36,19 +36,22 @@ final class GroupWords {
                 new FindingText(
                         FindingKind.FINDING_KIND_GROUP_REBALANCES,
                         "Group " + group + " is rebalancing"
-                                + (one.awaited().isEmpty() ? "" : ", and is waiting for " + Words.names(one.awaited()))
+                                + (one.awaited().isEmpty()
+                                        ? ""
+                                        : ", and is waiting for " + FindingTexts.names(one.awaited()))
                                 + ".",
                         one.cause(),
                         one.ends()
-                                .map(ends -> "Wait: the rebalance continues in " + Words.time(ends) + " at the latest.")
+                                .map(ends -> "Wait: the rebalance continues in " + FindingTexts.time(ends)
+                                        + " at the latest.")
                                 .orElse("Wait, and check again if the rebalance does not finish."),
                         describe,
                         Map.of("group_id", group));
             case GroupFinding.WithoutMembers(var _, var _, var unread) ->
                 new FindingText(
                                 FindingKind.FINDING_KIND_GROUP_WITHOUT_MEMBERS,
-                                "Group " + group + " has no members, and a lag of " + Words.count(unread, "record")
-                                        + ".",
+                                "Group " + group + " has no members, and a lag of "
+                                        + FindingTexts.count(unread, "record") + ".",
                                 "Its consumers have stopped, or cannot log in or reach the brokers.",
                                 "Start its consumers. If the group is no longer needed, delete it.",
                                 describe,
@@ -76,11 +79,12 @@ final class GroupWords {
                 .sum();
         var state = switch (group.getState()) {
             case GROUP_STATE_EMPTY -> " has no members";
-            case GROUP_STATE_STABLE -> " is stable, with " + Words.count(group.getMembersCount(), "member");
-            case GROUP_STATE_RECONCILING -> " is rebalancing, with " + Words.count(group.getMembersCount(), "member");
+            case GROUP_STATE_STABLE -> " is stable, with " + FindingTexts.count(group.getMembersCount(), "member");
+            case GROUP_STATE_RECONCILING ->
+                " is rebalancing, with " + FindingTexts.count(group.getMembersCount(), "member");
             case GROUP_STATE_UNSPECIFIED, UNRECOGNIZED -> "";
         };
-        return "Group " + group.getGroupId() + state + ". Its lag is " + Words.count(unread, "record") + ".";
+        return "Group " + group.getGroupId() + state + ". Its lag is " + FindingTexts.count(unread, "record") + ".";
     }
 
     private static FindingText behind(GroupFinding.Behind behind, List<String> describe) {
@@ -107,7 +111,7 @@ final class GroupWords {
         }
         return new FindingText(
                 FindingKind.FINDING_KIND_GROUP_BEHIND,
-                "Group " + behind.group() + " is " + Words.count(records, "record") + " behind in "
+                "Group " + behind.group() + " is " + FindingTexts.count(records, "record") + " behind in "
                         + behind.partitions().stream()
                                 .limit(3)
                                 .map(one -> one.partition().toString())
@@ -126,10 +130,10 @@ final class GroupWords {
         return new FindingText(
                 FindingKind.FINDING_KIND_GROUP_STUCK,
                 "Group " + stuck.group() + " is stuck at offset " + first.offset() + " of " + partition
-                        + (others == 0 ? "" : ", and in " + Words.count(others, "other partition")) + ".",
+                        + (others == 0 ? "" : ", and in " + FindingTexts.count(others, "other partition")) + ".",
                 first.member().map(member -> "Member " + member).orElse("Its consumer")
                         + " does not advance, with a lag of "
-                        + Words.count(first.records(), "record")
+                        + FindingTexts.count(first.records(), "record")
                         + ". It fails on a record, hangs, waits for an open transaction, or does not commit.",
                 "Look at the record and at the consumer's log. To skip the record, stop the consumers and use"
                         + " `weirlog group seek`.",
@@ -146,8 +150,8 @@ final class GroupWords {
     private static FindingText lost(GroupFinding.RecordsLost lost, List<String> describe) {
         return new FindingText(
                 FindingKind.FINDING_KIND_GROUP_RECORDS_LOST,
-                "Group " + lost.group() + " has lost up to " + Words.count(lost.offsets(), "unread record") + " of "
-                        + Words.names(lost.partitions()) + ".",
+                "Group " + lost.group() + " has lost up to " + FindingTexts.count(lost.offsets(), "unread record")
+                        + " of " + FindingTexts.names(lost.partitions()) + ".",
                 "Retention or an operator deleted them before the group committed them.",
                 "Its consumers continue as their reset policy says. To prevent more losses, keep them running, or"
                         + " raise retention.ms and retention.bytes.",

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The texts of findings about damaged replicas.
-public final class DamageWords {
+public final class DamageTexts {
     private static final int RANGES_NAMED_MAX = 5;
 
-    private DamageWords() {}
+    private DamageTexts() {}
 
     static FindingText of(PartitionFinding.Damaged one) {
         var partition = one.partition();
@@ -18,7 +18,7 @@ public final class DamageWords {
         var unanswered = one.damage().unanswered();
         var askFirst = unanswered.isEmpty()
                 ? ""
-                : "First start " + Words.brokers(unanswered)
+                : "First start " + FindingTexts.brokers(unanswered)
                         + " with version 0.3.0 or later: a good copy may be there. ";
         var text = new FindingText(
                 FindingKind.FINDING_KIND_REPLICA_DAMAGED,
@@ -55,7 +55,9 @@ public final class DamageWords {
             return "It is being repaired from the other replicas.";
         }
         return "No replica has supplied a good copy of offsets " + ranges(damage.lost())
-                + (damage.unanswered().isEmpty() ? "" : ". No answer came from " + Words.brokers(damage.unanswered()))
+                + (damage.unanswered().isEmpty()
+                        ? ""
+                        : ". No answer came from " + FindingTexts.brokers(damage.unanswered()))
                 + ".";
     }
 

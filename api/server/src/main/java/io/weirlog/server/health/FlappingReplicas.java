@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.admin;
+package io.weirlog.server.health;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts for full and exceeded quotas.
-final class QuotaWords {
-    private QuotaWords() {}
+final class QuotaTexts {
+    private QuotaTexts() {}
 
     static FindingText of(QuotaFinding finding) {
         var limit = finding.limit();
@@ -27,9 +27,10 @@ final class QuotaWords {
         return new FindingText(
                 FindingKind.FINDING_KIND_CLIENT_THROTTLED,
                 "A quota throttles the clients of user " + finding.principal()
-                        + (finding.clientIds().isEmpty() ? "" : " (" + Words.names(finding.clientIds()) + ")") + ".",
+                        + (finding.clientIds().isEmpty() ? "" : " (" + FindingTexts.names(finding.clientIds()) + ")")
+                        + ".",
                 "They exceeded " + finding.quota() + ", which counts all topics together. The longest wait was "
-                        + Words.time(finding.longestWait()) + ".",
+                        + FindingTexts.time(finding.longestWait()) + ".",
                 "If these are the slow clients, raise their quota or reduce their traffic.",
                 List.of(Commands.weirlog("quota list")),
                 Map.of("principal", finding.principal()));
@@ -41,8 +42,8 @@ final class QuotaWords {
     }
 
     static String partitionNotice(TopicQuotaUse use) {
-        return "the " + topics(use.limit()) + " have " + Words.count(use.used(), "partition") + ", and their quota is "
-                + use.limit().max() + ": no more can be created";
+        return "the " + topics(use.limit()) + " have " + FindingTexts.count(use.used(), "partition")
+                + ", and their quota is " + use.limit().max() + ": no more can be created";
     }
 
     private static String topics(TopicLimit limit) {

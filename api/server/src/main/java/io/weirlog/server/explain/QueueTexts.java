@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts of findings about queues.
-final class QueueWords {
+final class QueueTexts {
     private final String queue;
 
-    private QueueWords(String queue) {
+    private QueueTexts(String queue) {
         this.queue = queue;
     }
 
     static String summary(QueueSummary queue) {
         var jobs = queue.getFigures();
-        return "Queue '" + queue.getQueue() + "' has " + Words.count(jobs.getReady(), "ready job") + ", "
+        return "Queue '" + queue.getQueue() + "' has " + FindingTexts.count(jobs.getReady(), "ready job") + ", "
                 + jobs.getLeased() + " leased and " + jobs.getWaiting() + " waiting, and "
-                + Words.count(queue.getIdleWorkers(), "idle worker") + ".";
+                + FindingTexts.count(queue.getIdleWorkers(), "idle worker") + ".";
     }
 
     static FindingText of(QueueFinding finding) {
-        var words = new QueueWords(finding.queue());
+        var words = new QueueTexts(finding.queue());
         return switch (finding) {
             case QueueFinding.MissingTopic missing -> words.missing(missing);
             case QueueFinding.Unreadable unreadable -> words.unreadable(unreadable);
@@ -84,8 +84,8 @@ final class QueueWords {
                 full.byMemory()
                         ? "Its partitions and unfinished jobs have used up its"
                                 + " creator's share of the coordinator's memory."
-                        : "It has reached its limit of " + Words.count(full.openMax(), "begun and unfinished job")
-                                + ".",
+                        : "It has reached its limit of "
+                                + FindingTexts.count(full.openMax(), "begun and unfinished job") + ".",
                 "Let workers finish the jobs that are leased or waiting, or "
                         + (full.byMemory()
                                 ? "give the brokers more heap."
@@ -96,7 +96,7 @@ final class QueueWords {
     private FindingText withoutWorkers(QueueFinding.WithoutWorkers idle) {
         return text(
                 FindingKind.FINDING_KIND_QUEUE_WITHOUT_WORKERS,
-                "has " + Words.count(idle.ready(), "ready job") + " and no worker",
+                "has " + FindingTexts.count(idle.ready(), "ready job") + " and no worker",
                 "No worker holds a job or waits for one.",
                 "Start a worker, for instance with weirlog queue work.",
                 describe());
@@ -115,8 +115,9 @@ final class QueueWords {
         return text(
                 FindingKind.FINDING_KIND_QUEUE_BEHIND,
                 "has old unfinished jobs",
-                "Workers" + (behind.workers().isEmpty() ? "" : " (" + Words.names(behind.workers()) + ")") + " hold "
-                        + Words.count(behind.leased(), "job") + ", with " + behind.ready() + " more ready.",
+                "Workers" + (behind.workers().isEmpty() ? "" : " (" + FindingTexts.names(behind.workers()) + ")")
+                        + " hold " + FindingTexts.count(behind.leased(), "job") + ", with " + behind.ready()
+                        + " more ready.",
                 behind.ready() > 0
                         ? "Add workers, or raise their concurrency. Their number is not limited by the partitions."
                         : "If no job should take so long, look for a worker that hangs, and restart it.",
@@ -126,9 +127,9 @@ final class QueueWords {
     private FindingText retrying(QueueFinding.Retrying retrying) {
         return text(
                 FindingKind.FINDING_KIND_QUEUE_RETRYING,
-                "has " + Words.count(retrying.waiting(), "job") + " waiting for another attempt",
-                "Since its creation, workers reported " + Words.count(retrying.retried(), "failure") + ", and "
-                        + Words.count(retrying.expired(), "lease") + " ran out.",
+                "has " + FindingTexts.count(retrying.waiting(), "job") + " waiting for another attempt",
+                "Since its creation, workers reported " + FindingTexts.count(retrying.retried(), "failure") + ", and "
+                        + FindingTexts.count(retrying.expired(), "lease") + " ran out.",
                 "Look for the reason in the workers' logs. A lease runs out if its worker dies or needs more time.",
                 describe());
     }
@@ -137,7 +138,8 @@ final class QueueWords {
         var partition = key.partition();
         return text(
                 FindingKind.FINDING_KIND_QUEUE_KEY_BLOCKED,
-                "has " + Words.count(key.blocked(), "job") + " waiting for job " + partition + "@" + key.offset(),
+                "has " + FindingTexts.count(key.blocked(), "job") + " waiting for job " + partition + "@"
+                        + key.offset(),
                 "They have the same key, and the queue is ordered by key.",
                 "Look at that job. If it fails, repair or bury it. If its key has most of the jobs, use finer keys.",
                 Commands.line(
@@ -149,7 +151,7 @@ final class QueueWords {
 
     private FindingText dead(QueueFinding.DeadJobs dead) {
         var kind = FindingKind.FINDING_KIND_QUEUE_DEAD_JOBS;
-        var jobs = Words.count(dead.jobs(), "dead job");
+        var jobs = FindingTexts.count(dead.jobs(), "dead job");
         var cause = "A job dies when a worker buries it, or when its last attempt fails.";
         return dead.topic()
                 .map(topic -> text(
@@ -198,7 +200,7 @@ final class QueueWords {
     private FindingText gone(QueueFinding.GoneJobs gone) {
         return text(
                 FindingKind.FINDING_KIND_QUEUE_JOBS_GONE,
-                "has lost " + Words.count(gone.jobs(), "unfinished job") + " since its creation",
+                "has lost " + FindingTexts.count(gone.jobs(), "unfinished job") + " since its creation",
                 "Retention, compaction, truncation or deletion removed records before they were done.",
                 "Keep the records of its topics for longer than a job can wait, or add workers.",
                 describe());
@@ -207,7 +209,8 @@ final class QueueWords {
     private FindingText forbidden(QueueFinding.Forbidden finding) {
         return text(
                 FindingKind.FINDING_KIND_QUEUE_TOPIC_FORBIDDEN,
-                "has " + Words.count(finding.ready(), "job") + " in " + finding.topic() + " that no worker can take",
+                "has " + FindingTexts.count(finding.ready(), "job") + " in " + finding.topic()
+                        + " that no worker can take",
                 "None of its latest workers may read that topic.",
                 "Grant the right with weirlog acl add, or start a worker that has it. The jobs lose no attempt.",
                 describe());
@@ -218,7 +221,7 @@ final class QueueWords {
         return text(
                 FindingKind.FINDING_KIND_QUEUE_RETENTION_HELD,
                 "deletes nothing in " + partition
-                        + (held.others() == 0 ? "" : " and " + Words.count(held.others(), "other partition")),
+                        + (held.others() == 0 ? "" : " and " + FindingTexts.count(held.others(), "other partition")),
                 "The topic has retention.queue, but the queue began at offset " + held.began()
                         + ". No worker has seen the records before it.",
                 "Give them up with weirlog topic delete-records, or run all records with weirlog queue seek.",

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The texts of findings about brokers and controllers.
-final class ClusterWords {
-    private ClusterWords() {}
+final class ClusterTexts {
+    private ClusterTexts() {}
 
     static FindingText of(ClusterFinding finding) {
         return switch (finding) {
@@ -31,7 +31,7 @@ final class ClusterWords {
                 new FindingText(
                         FindingKind.FINDING_KIND_SILENT_CONTROLLERS,
                         silent.size() + " of " + all + " controllers are unreachable or far behind: "
-                                + Words.names(silent) + ".",
+                                + FindingTexts.names(silent) + ".",
                         "They are stopped or cut off from the active controller, or their disks are slow.",
                         "Start them again, or replace them. Without a majority the metadata cannot be changed.",
                         List.of(Commands.weirlog("controller list")),
@@ -75,14 +75,14 @@ final class ClusterWords {
                 new FindingText(
                         FindingKind.FINDING_KIND_GROUPS_LOADING,
                         "Broker " + broker + " does not serve all consumer groups yet.",
-                        "It is still loading " + Words.count(partitions, "partition") + " of __offsets.",
+                        "It is still loading " + FindingTexts.count(partitions, "partition") + " of __offsets.",
                         "Wait. If loading does not finish, check for a slow disk, and that __offsets is compacted.",
                         List.of(Commands.weirlog("explain topic", InternalTopics.OFFSETS)),
                         about(broker));
             case ClusterFinding.ReplicasFlap(var broker, var replicas) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_REPLICAS_FLAP,
-                        "Broker " + broker + " has " + Words.count(replicas, "replica")
+                        "Broker " + broker + " has " + FindingTexts.count(replicas, "replica")
                                 + " repeatedly leaving and rejoining the in-sync replicas.",
                         "Its disk or network stalls for longer than replica.lag.time.max.ms, or its JVM pauses.",
                         "Compare its disk, network and garbage collections with those of the other brokers.",
@@ -117,7 +117,8 @@ final class ClusterWords {
             case ClusterFinding.CompactionFails(var broker, var logs) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_COMPACTION_FAILS,
-                        "Broker " + broker + " cannot compact " + Words.count(logs, "log") + ", so disk use grows.",
+                        "Broker " + broker + " cannot compact " + FindingTexts.count(logs, "log")
+                                + ", so disk use grows.",
                         "Compaction failed. It is retried every 10 minutes.",
                         "The broker's log gives the reason. Check the files with `weirlog log verify`.",
                         List.of(),
@@ -126,7 +127,7 @@ final class ClusterWords {
                 new FindingText(
                         FindingKind.FINDING_KIND_PEERS_REFUSED,
                         "Broker " + broker + " has rejected messages from other brokers: "
-                                + Words.names(new TreeMap<>(inputs).entrySet()) + ".",
+                                + FindingTexts.names(new TreeMap<>(inputs).entrySet()) + ".",
                         "A version mismatch, a corrupt message, or an unknown client on internal.port.",
                         "The broker's log names the sender.",
                         List.of(Commands.weirlog("cluster info")),
@@ -144,7 +145,7 @@ final class ClusterWords {
                         FindingKind.FINDING_KIND_VERSIONS_DIFFER,
                         "The nodes run different versions: "
                                 + nodes.entrySet().stream()
-                                        .map(entry -> entry.getKey() + " on " + Words.names(entry.getValue()))
+                                        .map(entry -> entry.getKey() + " on " + FindingTexts.names(entry.getValue()))
                                         .collect(Collectors.joining("; ", "", ".")),
                         "A rolling upgrade is in progress, or has stopped halfway.",
                         "Finish the upgrade, or roll it back.",
@@ -158,7 +159,8 @@ final class ClusterWords {
                         "Stopping node " + broker + " may leave the controllers without a majority.",
                         silent.isEmpty()
                                 ? "The active controller did not report the state of the others."
-                                : "These controllers are unreachable or far behind: " + Words.names(silent) + ".",
+                                : "These controllers are unreachable or far behind: " + FindingTexts.names(silent)
+                                        + ".",
                         "Bring them back before you stop the node.",
                         List.of(Commands.weirlog("controller list")),
                         about(broker));
@@ -167,7 +169,7 @@ final class ClusterWords {
 
     private static FindingText plaintext(ClusterFinding.PlaintextAccepted one) {
         var modes = one.nodes().entrySet().stream()
-                .map(entry -> entry.getKey().value() + " on " + Words.names(entry.getValue()))
+                .map(entry -> entry.getKey().value() + " on " + FindingTexts.names(entry.getValue()))
                 .collect(Collectors.joining("; "));
         var open = one.connections().entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue())
@@ -212,7 +214,7 @@ final class ClusterWords {
                         "Broker " + one.broker() + " is down."
                                 + (one.lacking() == 0
                                         ? ""
-                                        : " " + Words.count(one.lacking(), "partition")
+                                        : " " + FindingTexts.count(one.lacking(), "partition")
                                                 + (one.lacking() == 1 ? " is" : " are") + " under-replicated."),
                         "It is fenced because the active controller receives no heartbeats from it. It is stopped,"
                                 + " unreachable, hanging, or still opening its partitions.",
@@ -270,11 +272,11 @@ final class ClusterWords {
     private static FindingText needed(ClusterFinding.Needed needed) {
         var parts = new ArrayList<String>();
         if (!needed.unavailable().isEmpty()) {
-            parts.add("These partitions would go offline: " + Words.names(needed.unavailable()) + ".");
+            parts.add("These partitions would go offline: " + FindingTexts.names(needed.unavailable()) + ".");
         }
         if (!needed.underMinInSync().isEmpty()) {
-            parts.add("These partitions would fall below min.insync.replicas: " + Words.names(needed.underMinInSync())
-                    + ".");
+            parts.add("These partitions would fall below min.insync.replicas: "
+                    + FindingTexts.names(needed.underMinInSync()) + ".");
         }
         var partitions = needed.unavailable().isEmpty() ? needed.underMinInSync() : needed.unavailable();
         var first = partitions.getFirst();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts of findings about access.
-final class AccessWords {
-    private AccessWords() {}
+final class AccessTexts {
+    private AccessTexts() {}
 
     static FindingText of(AccessFinding finding) {
         var about = Map.of("principal", finding.principal());
@@ -29,7 +29,7 @@ final class AccessWords {
                         "No rule allows this operation.",
                         elsewhere.isEmpty()
                                 ? "Access is denied by default."
-                                : "These rules apply only to other addresses: " + Words.names(elsewhere) + ".",
+                                : "These rules apply only to other addresses: " + FindingTexts.names(elsewhere) + ".",
                         "Add a rule: " + missing + ".",
                         Commands.acl("add", missing),
                         about);
@@ -55,8 +55,8 @@ final class AccessWords {
     static String summary(AccessImage access, String principal, boolean isSuper) {
         var roles = access.roles().grantedTo(principal);
         return "User " + principal + " has " + (access.user(principal).isEmpty() ? "no" : "a") + " password and "
-                + Words.count(access.rules(principal).size(), "rule") + " of its own"
-                + (roles.isEmpty() ? "" : ", has the roles " + Words.names(List.copyOf(roles)))
+                + FindingTexts.count(access.rules(principal).size(), "rule") + " of its own"
+                + (roles.isEmpty() ? "" : ", has the roles " + FindingTexts.names(List.copyOf(roles)))
                 + (isSuper ? ", and is a super user (auth.super.users)." : ".");
     }
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts for replicas that `balance.auto` cannot replace.
-final class HealWords {
-    private HealWords() {}
+final class HealTexts {
+    private HealTexts() {}
 
     static FindingText of(HealFinding finding) {
         var topic = finding.partitions().getFirst().topic();
@@ -63,8 +63,9 @@ final class HealWords {
         return new FindingText(
                 FindingKind.FINDING_KIND_REPLICAS_NOT_REPLACED,
                 "balance.auto cannot replace "
-                        + Words.count(finding.partitions().size(), "replica") + " on broker " + finding.broker() + ": "
-                        + Words.names(finding.partitions()) + ".",
+                        + FindingTexts.count(finding.partitions().size(), "replica") + " on broker " + finding.broker()
+                        + ": "
+                        + FindingTexts.names(finding.partitions()) + ".",
                 cause,
                 remedy,
                 List.of(command),

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts of findings about transactions.
-final class TransactionWords {
-    private TransactionWords() {}
+final class TransactionTexts {
+    private TransactionTexts() {}
 
     static FindingText of(TransactionFinding finding) {
         var id = finding.id();
@@ -19,9 +19,9 @@ final class TransactionWords {
                         new FindingText(
                                 FindingKind.FINDING_KIND_TRANSACTION_OPEN,
                                 "A transaction of '" + id + "' is open. It blocks read_committed consumers of "
-                                        + Words.partitions(partitions) + ".",
+                                        + FindingTexts.partitions(partitions) + ".",
                                 "Its producer has neither committed nor aborted it. The producer is busy, hanging, or gone.",
-                                aborted.map(time -> "It is aborted in " + Words.time(time) + " at the latest. ")
+                                aborted.map(time -> "It is aborted in " + FindingTexts.time(time) + " at the latest. ")
                                                 .orElse("")
                                         + "If the producer is gone, abort it now.",
                                 List.of(Commands.weirlog("transaction describe", id)),
@@ -31,7 +31,8 @@ final class TransactionWords {
                 new FindingText(
                         FindingKind.FINDING_KIND_TRANSACTION_ENDING,
                         "A transaction of '" + id + "' is " + (commits ? "committed" : "aborted")
-                                + ", but its markers have not reached all of " + Words.partitions(partitions) + " yet.",
+                                + ", but its markers have not reached all of " + FindingTexts.partitions(partitions)
+                                + " yet.",
                         "A marker cannot be written to a partition that is offline or has too few in-sync replicas.",
                         "Repair these partitions. The transaction then completes automatically.",
                         partitions.stream()

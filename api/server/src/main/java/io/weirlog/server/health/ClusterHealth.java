@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.admin;
+package io.weirlog.server.health;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.PartitionImage;
@@ -6,12 +6,12 @@ import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.explain.ClusterCauses;
 import io.weirlog.server.explain.ClusterFinding;
 import io.weirlog.server.explain.CutRecords;
-import io.weirlog.server.explain.DamageWords;
+import io.weirlog.server.explain.DamageTexts;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.PartitionCauses;
-import io.weirlog.server.explain.PartitionWords;
+import io.weirlog.server.explain.PartitionTexts;
 import io.weirlog.server.explain.RecoveryFinding;
-import io.weirlog.server.explain.RecoveryWords;
+import io.weirlog.server.explain.RecoveryTexts;
 import io.weirlog.server.explain.Since;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.v1.HealthProblem;
@@ -24,10 +24,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Summarizes the findings of [ClusterCauses] and [PartitionCauses] as health problems with counts.
-final class ClusterHealth {
+public final class ClusterHealth {
     private static final int NAMED_MAX = 10;
     /// The maximum number of leaderless partitions, and of damaged replicas, that are explained individually.
-    static final int EXPLAINED_MAX = 10;
+    public static final int EXPLAINED_MAX = 10;
 
     private final Snapshot snapshot;
     private final Instant now;
@@ -42,7 +42,7 @@ final class ClusterHealth {
 
     /// @param snapshot must include the logs of [LeaderlessPartitions]
     /// @return the problems, most severe first
-    static List<HealthProblem> problems(Snapshot snapshot, Instant now) {
+    public static List<HealthProblem> problems(Snapshot snapshot, Instant now) {
         var health = new ClusterHealth(snapshot, now);
         if (!snapshot.hasActiveController()) {
             health.add(
@@ -52,7 +52,7 @@ final class ClusterHealth {
         }
         RecoveryFinding.of(snapshot)
                 .ifPresent(open -> health.add(
-                        HealthProblemKind.HEALTH_PROBLEM_KIND_RECOVERY_OPEN, 1, RecoveryWords.problem(open)));
+                        HealthProblemKind.HEALTH_PROBLEM_KIND_RECOVERY_OPEN, 1, RecoveryTexts.problem(open)));
         health.addLeaderless();
         CutRecords.problem(snapshot).ifPresent(health.problems::add);
         health.addReported();
@@ -67,14 +67,14 @@ final class ClusterHealth {
                 .toList();
         var details = new ArrayList<String>();
         for (var one : leaderless) {
-            details.add(one.partition() + ": " + PartitionWords.reason(one));
-            PartitionWords.logs(one).forEach(line -> details.add("  " + line));
+            details.add(one.partition() + ": " + PartitionTexts.reason(one));
+            PartitionTexts.logs(one).forEach(line -> details.add("  " + line));
         }
         if (!leaderless.isEmpty()) {
-            details.add(PartitionWords.remedy(leaderless));
+            details.add(PartitionTexts.remedy(leaderless));
         }
         ids.forEach(id -> LeaderlessPartitions.stopped(snapshot, id)
-                .map(RecoveryWords::line)
+                .map(RecoveryTexts::line)
                 .ifPresent(details::add));
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_LEADERLESS_PARTITIONS,
@@ -138,7 +138,7 @@ final class ClusterHealth {
                 damaged.stream()
                         .map(one -> one.partition() + " on broker " + one.replica())
                         .toList(),
-                damaged.stream().limit(EXPLAINED_MAX).map(DamageWords::line).toList());
+                damaged.stream().limit(EXPLAINED_MAX).map(DamageTexts::line).toList());
         add(
                 HealthProblemKind.HEALTH_PROBLEM_KIND_FLAPPING_REPLICAS,
                 "broker has replicas that repeatedly fall out of sync",

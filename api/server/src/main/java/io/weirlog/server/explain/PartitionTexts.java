@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The texts of findings about partitions.
-public final class PartitionWords {
-    private PartitionWords() {}
+public final class PartitionTexts {
+    private PartitionTexts() {}
 
     /// Returns one remedy for partitions of any topics. It names an election only if a replica could win it.
     public static String remedy(List<PartitionFinding.NoLeader> leaderless) {
@@ -35,7 +35,8 @@ public final class PartitionWords {
             return "No replica is missing. If a broker runs on a wrong or older disk, restart it with the right one."
                     + " Then run an unclean election, which chooses the most complete log";
         }
-        return "Bring back the replicas on " + (absent.size() == 1 ? "broker " : "brokers ") + Words.names(absent)
+        return "Bring back the replicas on " + (absent.size() == 1 ? "broker " : "brokers ")
+                + FindingTexts.names(absent)
                 + (canElect(leaderless)
                         ? ". If they are permanently gone, run an unclean election, which loses the records that only"
                                 + " they have"
@@ -45,23 +46,23 @@ public final class PartitionWords {
     static FindingText of(PartitionFinding finding) {
         return switch (finding) {
             case PartitionFinding.NoLeader one -> noLeader(one);
-            case PartitionFinding.Stopped one -> RecoveryWords.of(one);
+            case PartitionFinding.Stopped one -> RecoveryTexts.of(one);
             case PartitionFinding.TooFewInSync(var partition, var _, var inSync, var needed) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_TOO_FEW_IN_SYNC,
                         "Partition " + partition + " refuses appends with acks=all.",
-                        "It has " + Words.count(inSync, "replica") + " in sync, but min.insync.replicas is " + needed
-                                + ".",
+                        "It has " + FindingTexts.count(inSync, "replica") + " in sync, but min.insync.replicas is "
+                                + needed + ".",
                         "Bring the missing replicas back.",
                         List.of(Commands.weirlog("topic describe", partition.topic())),
                         about(partition));
             case PartitionFinding.OutOfSync one -> outOfSync(one);
-            case PartitionFinding.Damaged one -> DamageWords.of(one);
+            case PartitionFinding.Damaged one -> DamageTexts.of(one);
             case PartitionFinding.ReadersHeldBack held -> heldBack(held);
             case PartitionFinding.AppendsRefused(var partition, var broker, var refusals) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_APPENDS_REFUSED,
-                        "Broker " + broker + " has refused " + Words.count(refusals.count(), "append") + " to "
+                        "Broker " + broker + " has refused " + FindingTexts.count(refusals.count(), "append") + " to "
                                 + partition + ", the last one at " + refusals.last() + ".",
                         refusals.message(),
                         "Follow the error message. Clients retry automatically where that can help.",
@@ -112,7 +113,7 @@ public final class PartitionWords {
                 "No replica is certain to have all records: the in-sync replicas lost unsynced data in a power"
                         + " failure, or lost a disk.";
             case 1 -> "Only broker " + one.complete().getFirst() + " has all records, and it is down.";
-            default -> "Only brokers " + Words.names(one.complete()) + " have all records, and they are down.";
+            default -> "Only brokers " + FindingTexts.names(one.complete()) + " have all records, and they are down.";
         };
     }
 
@@ -131,7 +132,7 @@ public final class PartitionWords {
         long lacking = log.lacksOf(fullest);
         return lacking == 0
                 ? ""
-                : ", without " + Words.count(lacking, "record") + " that broker " + fullest.broker() + " has";
+                : ", without " + FindingTexts.count(lacking, "record") + " that broker " + fullest.broker() + " has";
     }
 
     private static FindingText outOfSync(PartitionFinding.OutOfSync one) {
@@ -159,8 +160,8 @@ public final class PartitionWords {
             case ReplicaTrouble.Failed(var message) -> "The replica is offline: " + message;
             case ReplicaTrouble.DiskFull(var message) -> message;
             case ReplicaTrouble.Behind(var lag) ->
-                "It is " + Words.count(lag.records(), "record") + " behind, and has not been caught up for "
-                        + Words.time(Duration.ofMillis(lag.millis())) + ".";
+                "It is " + FindingTexts.count(lag.records(), "record") + " behind, and has not been caught up for "
+                        + FindingTexts.time(Duration.ofMillis(lag.millis())) + ".";
             case ReplicaTrouble.Unknown() -> "";
         };
     }
@@ -203,7 +204,7 @@ public final class PartitionWords {
                                 "partition", Integer.toString(held.partition().partition()),
                                 "transactional_id", name))
                         .orElseGet(() -> about(held.partition())));
-        return id.map(name -> TransactionWords.withAbort(text, name))
+        return id.map(name -> TransactionTexts.withAbort(text, name))
                 .orElse(text)
                 .withDestructive(
                         abortHere, "This discards the transaction's records here, even if it is committed elsewhere.");
@@ -227,12 +228,12 @@ public final class PartitionWords {
         var longest = stages.stream().max(Comparator.comparing(Stage::time)).orElseThrow();
         return new FindingText(
                 FindingKind.FINDING_KIND_APPEND_TIMES,
-                "The slowest recent append to " + partition + " took " + Words.time(slowest.total())
+                "The slowest recent append to " + partition + " took " + FindingTexts.time(slowest.total())
                         + (slowest.client().isEmpty() ? "" : ", from " + slowest.client()) + ".",
                 String.join(
                         ", ",
                         stages.stream()
-                                .map(stage -> stage.name() + " " + Words.time(stage.time()))
+                                .map(stage -> stage.name() + " " + FindingTexts.time(stage.time()))
                                 .toList()),
                 "Most of the time was spent in `" + longest.name() + "`. If that is too long: " + longest.meaning()
                         + ".",

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts for a recovery and the partitions that it has stopped.
-public final class RecoveryWords {
+public final class RecoveryTexts {
     private static final String STATUS = Commands.weirlog("recovery status");
 
-    private RecoveryWords() {}
+    private RecoveryTexts() {}
 
     /// The message for `cluster health`.
     public static String problem(RecoveryFinding finding) {
@@ -41,10 +41,10 @@ public final class RecoveryWords {
 
     private static String step(RecoveryFinding finding) {
         if (!finding.waitingFor().isEmpty()) {
-            return "Start " + Words.brokers(finding.waitingFor()) + ", or continue without the lost brokers.";
+            return "Start " + FindingTexts.brokers(finding.waitingFor()) + ", or continue without the lost brokers.";
         }
         return finding.conflicts() > 0
-                ? "Choose a log for " + Words.count(finding.conflicts(), "partition") + "."
+                ? "Choose a log for " + FindingTexts.count(finding.conflicts(), "partition") + "."
                 : "Repeat the lost changes, then end the recovery.";
     }
 
@@ -69,11 +69,11 @@ public final class RecoveryWords {
                                 "Start the broker that had it last. If that is lost, an unclean election resumes the"
                                         + " partition on a replica in service.")
                         .withDestructive(
-                                PartitionWords.uncleanElection(name), "The partition resumes without its records.");
+                                PartitionTexts.uncleanElection(name), "The partition resumes without its records.");
         };
     }
 
     private static FindingText stopped(PartitionName name, String cause, String remedy) {
-        return PartitionWords.offline(name, cause, remedy, STATUS);
+        return PartitionTexts.offline(name, cause, remedy, STATUS);
     }
 }

@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.admin;
+package io.weirlog.server.security;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.access.AccessDecision;
@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /// Finds changes of access rules and roles that their author could not undo.
-final class LockoutCheck {
+public final class LockoutCheck {
     private LockoutCheck() {}
 
     /// Returns whether the change would remove the right of `author` to change rules. Returns false if the author is
     /// anonymous or the rules do not grant that right now, because the right then has another source.
-    static boolean follows(MetadataImage image, AccessRequest change, ClientIdentity author) {
+    public static boolean follows(MetadataImage image, AccessRequest change, ClientIdentity author) {
         return switch (author.principal()) {
             case ClientIdentity.Principal.Anonymous() -> false;
             case ClientIdentity.Principal.Certificate _, ClientIdentity.Principal.User _ -> {

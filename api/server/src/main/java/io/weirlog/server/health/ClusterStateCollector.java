@@ -1,4 +1,4 @@
-package io.weirlog.server.grpc.admin;
+package io.weirlog.server.health;
 
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.balance.HealObstacles;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /// @param voters asks the active controller; completes normally, with nothing if it does not answer
 /// @param flapping follows the metadata
 /// @param times follow the metadata
-public record Snapshots(
+public record ClusterStateCollector(
         TopicLookup topics,
         Controllers controllers,
         Supplier<CompletableFuture<Optional<Voters>>> voters,
@@ -36,7 +36,7 @@ public record Snapshots(
     /// silent broker may be fenced and its partitions may have new leaders by then.
     ///
     /// @param partitions the partitions to ask the brokers about, up to the limit of [BrokerReports]
-    CompletableFuture<Snapshot> take(Collection<TopicPartition> partitions) {
+    public CompletableFuture<Snapshot> take(Collection<TopicPartition> partitions) {
         var unhealed = healing.find(topics.image(), () -> times.known()::isOutOfSyncSince);
         return voters.get()
                 .thenCombine(unhealed, (quorum, _) -> quorum)
@@ -56,13 +56,13 @@ public record Snapshots(
     }
 
     /// Takes a snapshot with the reports of all nodes, including controllers.
-    CompletableFuture<Snapshot> takeWithNodes(Collection<TopicPartition> partitions) {
+    public CompletableFuture<Snapshot> takeWithNodes(Collection<TopicPartition> partitions) {
         return take(partitions).thenCombine(nodes.ask(topics.image()), Snapshot::withNodes);
     }
 
     /// Takes a snapshot with node reports, but skips missing nodes. A dead host would delay every answer until the
     /// timeout.
-    CompletableFuture<Snapshot> takeWithLiveNodes(Collection<TopicPartition> partitions) {
+    public CompletableFuture<Snapshot> takeWithLiveNodes(Collection<TopicPartition> partitions) {
         return take(partitions)
                 .thenCompose(snapshot ->
                         nodes.ask(snapshot.image(), snapshot::isMissing).thenApply(snapshot::withNodes));

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /// The texts for brokers that are not set up like the others.
-final class SetupWords {
-    private SetupWords() {}
+final class SetupTexts {
+    private SetupTexts() {}
 
     static FindingText of(SetupFinding finding) {
         var about = Map.of("broker_id", finding.broker().toString());
@@ -15,7 +15,7 @@ final class SetupWords {
                 new FindingText(
                         FindingKind.FINDING_KIND_LISTENER_MISSING,
                         "Kafka's clients cannot reach the partitions and groups of broker " + broker + ".",
-                        "It has no " + key + ", unlike " + Words.brokers(others)
+                        "It has no " + key + ", unlike " + FindingTexts.brokers(others)
                                 + ". Clients of that port report that the leader or coordinator is not available.",
                         "Set " + key + " on broker " + broker + ", and restart it.",
                         List.of(Commands.weirlog("broker describe", broker)),
@@ -23,8 +23,8 @@ final class SetupWords {
             case SetupFinding.Underused(var broker, var replicas, var mean, var canRebalance) ->
                 new FindingText(
                         FindingKind.FINDING_KIND_BROKER_EMPTY,
-                        "Broker " + broker + " has " + Words.count(replicas, "replica") + ", and the average is " + mean
-                                + ".",
+                        "Broker " + broker + " has " + FindingTexts.count(replicas, "replica") + ", and the average is "
+                                + mean + ".",
                         "Existing partitions stay where they are when a broker joins.",
                         (canRebalance ? "Look at the plan" : "Raise the feature level")
                                 + ", then run `weirlog cluster rebalance`. If the broker is to stay empty, cordon it.",
