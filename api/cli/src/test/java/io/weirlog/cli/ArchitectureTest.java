@@ -280,12 +280,7 @@ class ArchitectureTest {
     void onlyTheNodeAndItsFrontEndsKnowTheGrpcServices() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.weirlog.server.grpc..",
-                        "io.weirlog.server.node",
-                        "io.weirlog.server.http",
-                        // Reports a refused append in the words that its gRPC client got.
-                        "io.weirlog.server.status")
+                .resideOutsideOfPackages("io.weirlog.server.grpc..", "io.weirlog.server.node", "io.weirlog.server.http")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.weirlog.server.grpc..")

@@ -8,7 +8,7 @@ final class ArchiveBugPatches {
     private static final String RULES = "io.weirlog.metadata.core.ArchiveRules";
     private static final String TIER = "io.weirlog.log.LogTier";
     private static final String UPLOADS = "io.weirlog.server.archive.";
-    private static final String WAITS = "io.weirlog.server.grpc.admin.ArchiveWaits";
+    private static final String WAITS = "io.weirlog.server.topic.ArchiveWaits";
 
     private static final String RESTORES = "io.weirlog.server.restore.";
 

@@ -2,6 +2,7 @@
 ///
 /// Begin with [Coordinators], which runs one machine for each partition that this broker leads. A new kind of
 /// coordinator is a [CoordinatorKind] with its [CoordinatorMachine].
+/// [CoordinatorCalls] brings a request to its coordinator from any broker.
 @NullMarked
 package io.weirlog.server.coordinator;
 

@@ -1,5 +1,6 @@
 /// Runs the group machines on `__offsets`, for every protocol. Begin with [GroupKind]. [GroupRecordCodec] defines the
 /// stored records, and [LocalGroups] is the entry for protocols whose clients find the coordinator themselves.
+/// [GroupRpcs] defines the calls to coordinators on any broker, and [GroupLags] measures the lag.
 @NullMarked
 package io.weirlog.server.group;
 

@@ -1,7 +1,7 @@
 package io.weirlog.server.http;
 
 import com.google.gson.JsonArray;
-import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.ConsumedRecord;
 import java.util.Comparator;
 import java.util.HashMap;

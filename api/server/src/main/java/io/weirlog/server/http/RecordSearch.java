@@ -1,6 +1,6 @@
 package io.weirlog.server.http;
 
-import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.ConsumerServiceGrpc.ConsumerServiceBlockingStub;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchPartition;

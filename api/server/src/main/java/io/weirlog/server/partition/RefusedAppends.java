@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /// Remembers each partition's recent appends that were refused or had an unknown outcome, in any protocol. A later
 /// diagnosis can then show the same error that the clients got.
@@ -54,17 +53,24 @@ public final class RefusedAppends {
     }
 
     /// Returns the refusals of the last minutes.
-    ///
-    /// @param problems returns the error that a client gets for a refusal
-    public Optional<Refusals> of(TopicPartition id, Function<AppendResult, Optional<Problem>> problems) {
+    public Optional<Refusals> of(TopicLookup topics, String topic, TopicPartition id) {
         return Optional.ofNullable(noted.get(id))
                 .filter(one -> System.currentTimeMillis() - one.lastMillis() <= GAP_MILLIS_MAX)
-                .flatMap(one -> problems.apply(one.last())
+                .flatMap(one -> problem(topics, topic, id, one.last())
                         .map(problem -> new Refusals(
                                 one.count(),
                                 Instant.ofEpochMilli(one.firstMillis()),
                                 Instant.ofEpochMilli(one.lastMillis()),
                                 problem.getReason().name().replaceFirst("^ERROR_REASON_", ""),
                                 problem.getMessage())));
+    }
+
+    private static Optional<Problem> problem(
+            TopicLookup topics, String topic, TopicPartition id, AppendResult outcome) {
+        return switch (outcome) {
+            case AppendResult.InLog _ -> Optional.empty();
+            case AppendResult.NotAppended(var refusal) -> Optional.of(AppendProblems.of(topics, topic, id, refusal));
+            case AppendResult.Unknown unknown -> Optional.of(AppendProblems.of(unknown));
+        };
     }
 }

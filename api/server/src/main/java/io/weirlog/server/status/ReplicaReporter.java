@@ -9,7 +9,6 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.core.ReplicaLag;
 import io.weirlog.replication.partition.PartitionStatus;
 import io.weirlog.replication.partition.PartitionView;
-import io.weirlog.server.grpc.produce.AppendAnswers;
 import io.weirlog.server.metrics.SlowestAppends;
 import io.weirlog.server.partition.RefusedAppends;
 import io.weirlog.server.partition.TopicLookup;
@@ -67,8 +66,7 @@ public final class ReplicaReporter {
             // A broker can refuse appends for a partition of which it has no replica.
             var refused = image.topic(id.topicId())
                     .map(TopicImage::name)
-                    .flatMap(name ->
-                            appends.refused().of(id, last -> new AppendAnswers(topics).failure(name, id, last)));
+                    .flatMap(name -> appends.refused().of(topics, name, id));
             if (view.isPresent() || refused.isPresent()) {
                 reports.put(
                         id,

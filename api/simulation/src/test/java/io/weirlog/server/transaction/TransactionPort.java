@@ -4,7 +4,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.Answer;
-import io.weirlog.server.grpc.transaction.PartitionConfirmations;
 import io.weirlog.server.partition.OpenTransactions.Confirmation;
 import java.util.Optional;
 

@@ -2,10 +2,11 @@ package io.weirlog.server.grpc.admin;
 
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.metadata.image.TopicImage;
-import io.weirlog.server.grpc.auth.CallRights;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.topic.PendingSwitchOffs;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.DescribeArchiveResponse;

@@ -19,6 +19,7 @@ import io.weirlog.server.security.Admission;
 import io.weirlog.server.security.AuditLog;
 import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.server.security.LoginRefused;
 import io.weirlog.server.security.RequiredPermission;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.weirlog.server.grpc.consume;
 
-import io.weirlog.server.grpc.RecordCodec;
 import io.weirlog.server.network.SlicePayload;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.PartitionReadResult;
+import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.ConsumedRecordList;

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.grpc.group.GroupPort;
+import io.weirlog.server.group.GroupPort;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;

@@ -7,7 +7,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.grpc.group.GroupPort;
+import io.weirlog.server.group.GroupPort;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.Commit;
 import io.weirlog.v1.CommitOffsetsRequest;

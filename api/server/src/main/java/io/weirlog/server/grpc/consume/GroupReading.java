@@ -1,8 +1,8 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.server.grpc.group.GroupPort;
-import io.weirlog.server.grpc.group.NegativeOffsets;
+import io.weirlog.server.group.GroupPort;
+import io.weirlog.server.group.NegativeOffsets;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.v1.Assigned;
 import io.weirlog.v1.AssignedPartition;

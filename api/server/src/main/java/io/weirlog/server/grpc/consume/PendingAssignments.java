@@ -3,7 +3,7 @@ package io.weirlog.server.grpc.consume;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.grpc.group.GroupPort;
+import io.weirlog.server.group.GroupPort;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
 import io.weirlog.v1.CommittedOffset;

@@ -1,6 +1,6 @@
 package io.weirlog.server.grpc.group;
 
-import io.weirlog.server.grpc.auth.CallRights;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.DescribeGroupResponse;
 import io.weirlog.v1.FetchOffsetsResponse;
 import io.weirlog.v1.GroupMember;

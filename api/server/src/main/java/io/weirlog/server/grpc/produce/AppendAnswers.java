@@ -1,22 +1,19 @@
 package io.weirlog.server.grpc.produce;
 
-import io.grpc.Status;
 import io.weirlog.common.Durability;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.server.QuotaProblems;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.partition.AppendProblems;
+import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AppendFailure;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.Appended;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.Problems;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,14 +21,14 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Translates the outcome of an append into its protobuf result.
-public final class AppendAnswers {
+final class AppendAnswers {
     private final TopicLookup topics;
     private volatile Leaders leaders;
 
     /// Caches each partition's leader message until the metadata image changes.
     private record Leaders(MetadataImage image, Map<TopicPartition, Optional<Leader>> named) {}
 
-    public AppendAnswers(TopicLookup topics) {
+    AppendAnswers(TopicLookup topics) {
         this.topics = topics;
         this.leaders = new Leaders(topics.image(), new ConcurrentHashMap<>());
     }
@@ -41,15 +38,9 @@ public final class AppendAnswers {
         return switch (answer) {
             case LeaderAnswer.Relayed(var result, var _) -> result.toBuilder().clearCorrelationId();
             case LeaderAnswer.Own(AppendResult.NotAppended(AppendRefusal.ByBroker refusal)) ->
-                notAppended(id.partition(), problem(topic, id, refusal)).toBuilder();
+                notAppended(id.partition(), AppendProblems.of(topics, topic, id, refusal)).toBuilder();
             case LeaderAnswer.Own(var result) -> decided(topic, id, result);
         };
-    }
-
-    /// Returns the error that a client gets for this result, if it is one.
-    public Optional<Problem> failure(String topic, TopicPartition id, AppendResult outcome) {
-        var answer = answer(topic, id, new LeaderAnswer.Own(outcome));
-        return answer.hasFailure() ? Optional.of(answer.getFailure().getProblem()) : Optional.empty();
     }
 
     private io.weirlog.v1.AppendResult.Builder decided(String topic, TopicPartition id, AppendResult result) {
@@ -62,7 +53,8 @@ public final class AppendAnswers {
                         .map(reused -> answer.setFailure(
                                 notAppended(ServerProblems.reusedSequence(reused.nextSequence(), reused.sequence()))))
                         .orElseGet(() -> answer.setAppended(repeated(repeated)));
-            case AppendResult.NotAppended(var refusal) -> answer.setFailure(notAppended(problem(topic, id, refusal)));
+            case AppendResult.NotAppended(var refusal) ->
+                answer.setFailure(notAppended(AppendProblems.of(topics, topic, id, refusal)));
             case AppendResult.Unknown unknown -> answer.setFailure(unknown(unknown));
         };
     }
@@ -149,75 +141,9 @@ public final class AppendAnswers {
     }
 
     private static AppendFailure unknown(AppendResult.Unknown unknown) {
-        var problem = switch (unknown.cause()) {
-            case TIMED_OUT ->
-                Problems.problem(Status.Code.DEADLINE_EXCEEDED, ErrorReason.ERROR_REASON_TIMED_OUT, unknown.message());
-            case STORAGE_FAILED -> ServerProblems.storageFailed(unknown.message());
-            case LEADERSHIP_LOST ->
-                Problems.problem(
-                        Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_LEADER, unknown.message());
-            case SHUTTING_DOWN -> ServerProblems.shuttingDown();
-        };
         return AppendFailure.newBuilder()
-                .setProblem(problem)
+                .setProblem(AppendProblems.of(unknown))
                 .setOutcome(AppendOutcome.APPEND_OUTCOME_UNKNOWN)
                 .build();
-    }
-
-    Problem problem(String topic, TopicPartition id, AppendRefusal refusal) {
-        return switch (refusal) {
-            case AppendRefusal.InvalidBatch(var verdict) -> ServerProblems.invalidBatch(verdict);
-            case AppendRefusal.Transactional() -> ServerProblems.transactionalBatch();
-            case AppendRefusal.InternalTopic() -> ServerProblems.internalTopic(topic);
-            case AppendRefusal.UnknownPartition() -> topics.notLeader(topic, id);
-            case AppendRefusal.DiskFull(var reserveBytes) ->
-                ServerProblems.diskFull(topic, id.partition(), reserveBytes);
-            case AppendRefusal.QuotaFull(var pattern, var usedBytes, var maxBytes) ->
-                QuotaProblems.storedBytes(topic, pattern, usedBytes, maxBytes);
-            case AppendRefusal.Failed() -> ServerProblems.internal("the append failed: see the broker's log");
-            case AppendRefusal.NotLeader _ -> topics.notLeader(topic, id);
-            case AppendRefusal.NotEnoughReplicas(var inSync, var inSyncMin) ->
-                ServerProblems.retryable(Problems.problem(
-                        Status.Code.UNAVAILABLE,
-                        ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
-                        "partition " + id.partition() + " of topic '" + topic + "' has " + inSync
-                                + " replicas in sync, min.insync.replicas is " + inSyncMin
-                                + ": try again, or look for the brokers that are missing",
-                        Map.of(
-                                "topic", topic,
-                                "partition", Integer.toString(id.partition()),
-                                "in_sync_replicas", Integer.toString(inSync),
-                                "min_insync_replicas", Integer.toString(inSyncMin))));
-            case AppendRefusal.UnexpectedOffset(var expected, var logEnd) ->
-                Problems.problem(
-                        Status.Code.ABORTED,
-                        ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET,
-                        "the log ends at offset " + logEnd + ", not at the expected " + expected
-                                + ": another writer has appended",
-                        Map.of("expected", expected.toString(), "log_end_offset", logEnd.toString()));
-            case AppendRefusal.Importing() -> ServerProblems.importing(topic);
-            case AppendRefusal.NotImporting() -> ServerProblems.notImporting(topic);
-            case AppendRefusal.OutOfOrderSequence(var expected, var found) ->
-                ServerProblems.outOfOrderSequence(expected, found);
-            case AppendRefusal.UnknownProducer(var found) -> ServerProblems.unknownProducer(found);
-            case AppendRefusal.ProducerFenced(var current, var found) -> ServerProblems.producerFenced(current, found);
-            case AppendRefusal.OutsideTransaction(var start) -> ServerProblems.outsideTransaction(start);
-            case AppendRefusal.TransactionNotOpen() -> ServerProblems.transactionNotOpen();
-            case AppendRefusal.TransactionUnconfirmed(var why) -> ServerProblems.transactionUnconfirmed(why);
-            case AppendRefusal.Paused() ->
-                ServerProblems.overloaded("archive resume").toBuilder()
-                        .setMessage(
-                                "topic '" + topic + "' takes no records until `weirlog archive resume` has finished:"
-                                        + " repeat that command if it was interrupted")
-                        .build();
-            case AppendRefusal.Overloaded(var limit) -> ServerProblems.overloaded(limit);
-            case AppendRefusal.TimedOut() ->
-                Problems.problem(
-                        Status.Code.DEADLINE_EXCEEDED,
-                        ErrorReason.ERROR_REASON_TIMED_OUT,
-                        "the deadline passed while the append was queued: it was not appended");
-            case AppendRefusal.StorageFailed(var message) -> ServerProblems.storageFailed(message);
-            case AppendRefusal.ShuttingDown() -> ServerProblems.shuttingDown();
-        };
     }
 }

@@ -6,10 +6,13 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.grpc.RecordCodec;
+import io.weirlog.server.partition.AppendProblems;
 import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.partition.MemoryShare;
+import io.weirlog.server.partition.PartitionChooser;
+import io.weirlog.server.partition.RecordCodec;
+import io.weirlog.server.partition.RecordEncoder;
 import io.weirlog.server.partition.StorageQuotas;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
@@ -160,7 +163,7 @@ final class Appender {
         var id = new TopicPartition(topic.id(), order.partition().orElseThrow());
         return switch (appends.admit(order.append(id, batch, peer.get()))) {
             case BatchAppends.Admission.Refused(var refusal) ->
-                new Prepared.Refused(answers.problem(topic.name(), id, refusal));
+                new Prepared.Refused(AppendProblems.of(topics, topic.name(), id, refusal));
             case BatchAppends.Admission.Admitted(var checked) ->
                 new Prepared.Batches(List.of(new Share(checked, List.of())));
         };

@@ -13,12 +13,12 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.NodeConfig;
+import io.weirlog.server.coordinator.CoordinatorCalls;
 import io.weirlog.server.coordinator.CoordinatorPartitions;
 import io.weirlog.server.coordinator.Coordinators;
 import io.weirlog.server.coordinator.TopicCreation;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.consume.ConsumerApi;
-import io.weirlog.server.grpc.coordinator.CoordinatorCalls;
 import io.weirlog.server.grpc.group.GroupsApi;
 import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
@@ -31,6 +31,11 @@ import io.weirlog.server.queue.QueueKind;
 import io.weirlog.server.queue.QueueRetention;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.server.queue.QueuesTopic;
+import io.weirlog.server.queue.routing.QueueCalls;
+import io.weirlog.server.queue.routing.QueueListing;
+import io.weirlog.server.queue.routing.QueuePositions;
+import io.weirlog.server.queue.routing.QueueRpcs;
+import io.weirlog.server.queue.routing.RoutedQueues;
 import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -111,7 +116,11 @@ public final class QueueServices implements AutoCloseable {
         this.routes = new QueueCalls(topics, calls);
         this.listing = new QueueListing(topics, coordinators, relay);
         this.queues = new RoutedQueues(
-                topics, routes, listing, new QueuePositions(topics, consumer::offsets, executor), groups);
+                topics,
+                routes,
+                listing,
+                new QueuePositions(topics, consumer::offsets, executor),
+                groups::describeGroup);
         this.records = new LeasedRecords(
                 new ReplicaRecords(topics, partitions, consumer, relay, leaders), CACHE_BYTES, System::nanoTime);
         this.retention = new QueueRetention(topics, queues, partitions, timers);

@@ -1,4 +1,4 @@
-/// `QueueService`, and the routes to the coordinators of queues. Begin with [QueueApi]; [QueueServices] wires the rest.
+/// `QueueService`, with the calls and streams of workers. Begin with [QueueApi]; [QueueServices] wires the rest.
 @NullMarked
 package io.weirlog.server.grpc.queue;
 

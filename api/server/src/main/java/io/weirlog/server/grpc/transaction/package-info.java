@@ -1,5 +1,4 @@
-/// `TransactionService`: transactions, atomic writes and lost markers. Begin with [TransactionApi];
-/// [TransactionServices] wires it.
+/// `TransactionService`. Begin with [TransactionApi]; [TransactionServices] wires it.
 @NullMarked
 package io.weirlog.server.grpc.transaction;
 

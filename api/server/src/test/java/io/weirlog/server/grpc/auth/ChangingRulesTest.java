@@ -32,6 +32,7 @@ import io.weirlog.server.security.Admission;
 import io.weirlog.server.security.AuditLog;
 import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.server.security.CallRights;
 import io.weirlog.server.security.DenialRecorder;
 import io.weirlog.server.security.FixedRights;
 import io.weirlog.server.security.RequiredPermission;

@@ -14,6 +14,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
+import io.weirlog.server.queue.routing.SettingsMessages;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AlterQueueRequest;
 import io.weirlog.v1.AppendRequest;

@@ -1,0 +1,232 @@
+package io.weirlog.server.group;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.weirlog.coordinator.group.GroupReply;
+import io.weirlog.coordinator.group.GroupRequest;
+import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.config.LagDetail;
+import io.weirlog.server.coordinator.CoordinatorCalls;
+import io.weirlog.server.explain.LaggingGroups;
+import io.weirlog.server.history.BrokerHistory;
+import io.weirlog.server.history.LagRows;
+import io.weirlog.server.metrics.DynamicGauge;
+import io.weirlog.v1.DescribeGroupRequest;
+import io.weirlog.v1.DescribeGroupResponse;
+import io.weirlog.v1.GroupOffset;
+import io.weirlog.v1.GroupState;
+import io.weirlog.v1.GroupSummary;
+import io.weirlog.v1.ListGroupsRequest;
+import io.weirlog.v1.ListGroupsResponse;
+import io.weirlog.v1.Routing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Publishes lag metrics for the groups that this broker coordinates. Groups are measured periodically, one at a time,
+/// so a scrape never waits and shows the last result. At most [#GROUPS_MAX] groups are measured, and only the
+/// [#ROWS_MAX] rows with the longest lag are published.
+public final class GroupMeters implements AutoCloseable {
+    static final int GROUPS_MAX = 1_000;
+    static final int ROWS_MAX = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupMeters.class);
+    private static final long ANSWER_SECONDS_MAX = 10;
+
+    private final CoordinatorCalls<GroupRequest, GroupReply> calls;
+    private final GroupListing listing;
+    private final GroupLags lags;
+    private final LaggingGroups lagging;
+    private final LagDetail detail;
+    private final BrokerHistory history;
+    private final DynamicGauge records;
+    private final DynamicGauge seconds;
+    private final DynamicGauge members;
+    private final AtomicBoolean busy = new AtomicBoolean();
+    private final ScheduledFuture<?> timer;
+    private volatile boolean closed;
+
+    /// The results of one round. A row with an unknown age has only a record count, because an age of 0 would mean no
+    /// lag.
+    static final class Rows {
+        final Map<Tags, Double> records = new HashMap<>();
+        final Map<Tags, Double> seconds = new HashMap<>();
+
+        /// Adds a partition to a row, which sums the records and keeps the highest age.
+        void add(Tags row, GroupOffset offset) {
+            records.merge(row, (double) offset.getLagRecords(), Double::sum);
+            if (offset.hasLagAge()) {
+                var age = offset.getLagAge();
+                seconds.merge(row, age.getSeconds() + age.getNanos() / 1e9, Math::max);
+            }
+        }
+
+        void keepLongest(int rowsMax) {
+            if (records.size() > rowsMax) {
+                var kept = records.keySet().stream()
+                        .sorted(Comparator.comparingDouble((Tags row) -> seconds.getOrDefault(row, 0.0))
+                                .reversed())
+                        .limit(rowsMax)
+                        .collect(Collectors.toSet());
+                records.keySet().retainAll(kept);
+                seconds.keySet().retainAll(kept);
+            }
+        }
+    }
+
+    /// Where the meters learn of the groups.
+    public record Sources(
+            CoordinatorCalls<GroupRequest, GroupReply> calls,
+            GroupListing listing,
+            GroupLags lags,
+            LaggingGroups lagging) {}
+
+    /// @param executor runs the measurement rounds, which block
+    public GroupMeters(
+            Sources sources,
+            MeterRegistry registry,
+            BrokerHistory history,
+            LagDetail detail,
+            Duration interval,
+            ScheduledExecutorService timers,
+            Executor executor) {
+        this.calls = sources.calls();
+        this.listing = sources.listing();
+        this.lags = sources.lags();
+        this.lagging = sources.lagging();
+        this.detail = detail;
+        this.history = history;
+        this.records =
+                new DynamicGauge("weirlog.group.lag.records", "Records that the group has not committed", registry);
+        this.seconds = new DynamicGauge(
+                "weirlog.group.lag.seconds", "Age of the oldest record that the group has not committed", registry);
+        this.members = new DynamicGauge("weirlog.group.members", "Members of the group", registry);
+        this.timer = Scheduler.every(interval, timers, "group-meters", () -> executor.execute(this::round));
+    }
+
+    private void round() {
+        if (closed || !busy.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            look();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | RuntimeException e) {
+            LOG.debug("could not measure the lag of groups", e);
+        } finally {
+            busy.set(false);
+        }
+    }
+
+    private void look() throws InterruptedException, ExecutionException, TimeoutException {
+        var groups = chosen(listing::here);
+        var rows = new Rows();
+        var byTopic = new LagRows();
+        var complete = groups.size() < GROUPS_MAX;
+        for (var group : groups) {
+            if (closed) {
+                return;
+            }
+            try {
+                var described = described(group);
+                add(described, rows);
+                lagging.measured(described, System.currentTimeMillis());
+                byTopic.add(described);
+            } catch (ExecutionException | TimeoutException e) {
+                // The group's coordinator has moved or is unavailable. Publish the other groups without it.
+                LOG.debug("could not measure the lag of group {}", group.getGroupId(), e);
+                complete = false;
+            }
+        }
+        lagging.endRound();
+        tell(groups, rows);
+        history.recordGroups(byTopic, complete);
+    }
+
+    /// Returns the groups to measure. Those with members go first, so that abandoned ones cannot hide them.
+    static List<GroupSummary> chosen(Function<ListGroupsRequest, Future<ListGroupsResponse>> list)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        var request = ListGroupsRequest.newBuilder().setPageSize(GROUPS_MAX);
+        var first = list.apply(request.build()).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        var groups = new ArrayList<>(first.getGroupsList());
+        request.setPageToken(first.getNextPageToken())
+                .addStates(GroupState.GROUP_STATE_STABLE)
+                .addStates(GroupState.GROUP_STATE_RECONCILING);
+        while (!request.getPageToken().isEmpty() && groups.size() < 2 * GROUPS_MAX) {
+            var page = list.apply(request.build()).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            groups.addAll(page.getGroupsList());
+            request.setPageToken(page.getNextPageToken());
+        }
+        return groups.stream()
+                .sorted(Comparator.comparing(group -> group.getState() == GroupState.GROUP_STATE_EMPTY))
+                .limit(GROUPS_MAX)
+                .toList();
+    }
+
+    private DescribeGroupResponse described(GroupSummary group)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        var request = DescribeGroupRequest.newBuilder()
+                .setGroupId(group.getGroupId())
+                .setRouting(Routing.ROUTING_LEADER_ONLY)
+                .build();
+        return calls.callHere(GroupRpcs.DESCRIBE_GROUP, request)
+                .thenCompose(lags::added)
+                .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private void add(DescribeGroupResponse group, Rows rows) {
+        for (var offset : group.getOffsetsList()) {
+            // The lag is unknown if the partition's leader was unreachable.
+            if (offset.hasLagRecords()) {
+                rows.add(tags(group.getGroupId(), offset), offset);
+            }
+        }
+    }
+
+    private Tags tags(String group, GroupOffset offset) {
+        var tags = Tags.of("group", group);
+        return switch (detail) {
+            case OFF, GROUP -> tags;
+            case TOPIC -> tags.and("topic", offset.getTopic());
+            case PARTITION ->
+                tags.and("topic", offset.getTopic(), "partition", Integer.toString(offset.getPartition()));
+        };
+    }
+
+    private synchronized void tell(List<GroupSummary> groups, Rows rows) {
+        if (closed) {
+            return;
+        }
+        rows.keepLongest(ROWS_MAX);
+        records.set(rows.records);
+        seconds.set(rows.seconds);
+        Map<Tags, Double> ofMembers = new HashMap<>();
+        groups.forEach(group -> ofMembers.put(Tags.of("group", group.getGroupId()), (double) group.getMembers()));
+        members.set(ofMembers);
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        timer.cancel(false);
+        for (var gauge : List.of(records, seconds, members)) {
+            gauge.set(Map.of());
+        }
+    }
+}

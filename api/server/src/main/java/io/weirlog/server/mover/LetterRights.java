@@ -1,0 +1,79 @@
+package io.weirlog.server.mover;
+
+import com.google.common.net.InetAddresses;
+import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.server.request.LoginMethod;
+import io.weirlog.server.security.Authorizer;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Optional;
+import java.util.Set;
+
+/// Decides whether a dead job may be copied, by the present rights of the client that configured its queue (Q13).
+public final class LetterRights {
+    private final Authorizer authorizer;
+
+    LetterRights(Authorizer authorizer) {
+        this.authorizer = authorizer;
+    }
+
+    /// Keeps all that access rules match, and no credential.
+    public static Configurer configurer(ClientIdentity client) {
+        var login = Configurer.Login.UNKNOWN;
+        if (client.principal() instanceof Principal.User user && user.method() != LoginMethod.FORWARDED) {
+            login = client.hasAdminToken() ? Configurer.Login.ADMIN_TOKEN : Configurer.Login.USER;
+        }
+        // The zone of an IPv6 address names an interface, which other brokers may lack.
+        var host = client.peerHost().replaceFirst("%.*", "");
+        return new Configurer(
+                client.principalName(),
+                login,
+                client.claimedRoles().stream().sorted().toList(),
+                InetAddresses.isInetAddress(host) ? host : "");
+    }
+
+    private static ClientIdentity client(Configurer who) {
+        var method = who.login() == Configurer.Login.ADMIN_TOKEN ? LoginMethod.ADMIN_TOKEN : LoginMethod.FORWARDED;
+        var address = Optional.of(who.host())
+                .filter(InetAddresses::isInetAddress)
+                .<SocketAddress>map(host -> new InetSocketAddress(InetAddresses.forString(host), 0));
+        return ClientIdentity.at("", address)
+                .provedToBe(new Principal.User(who.user(), method, Set.copyOf(who.roles()), Optional.empty()));
+    }
+
+    /// Returns why jobs of `topic` must not be copied to `deadTopic`.
+    ///
+    /// A bare name may have had its rights from a token's roles, or from a cluster without logins. Its queue
+    /// must go on working, so a copy is refused only if it would show the record to that very user.
+    Optional<String> refusal(Configurer who, String topic, String deadTopic) {
+        var client = client(who);
+        boolean isKnown = who.login() != Configurer.Login.UNKNOWN;
+        if (!topic.equals(deadTopic)
+                && !may(client, Operation.READ, topic)
+                && (isKnown || may(client, Operation.READ, deadTopic))) {
+            return Optional.of(
+                    "user '%s', who configured the queue, may not read topic '%s'".formatted(who.user(), topic));
+        }
+        return isKnown && !may(client, Operation.WRITE, deadTopic)
+                ? Optional.of("user '%s', who configured the queue, may not write topic '%s'"
+                        .formatted(who.user(), deadTopic))
+                : Optional.empty();
+    }
+
+    /// Returns why letters of `deadTopic` must not be appended to `topic`.
+    Optional<String> redriveRefusal(Configurer who, String deadTopic, String topic) {
+        var client = client(who);
+        return may(client, Operation.READ, deadTopic) && may(client, Operation.WRITE, topic)
+                ? Optional.empty()
+                : Optional.of("user '%s', who asked for the redrive, may not read topic '%s' or not write topic '%s'"
+                        .formatted(who.user(), deadTopic, topic));
+    }
+
+    private boolean may(ClientIdentity client, Operation operation, String topic) {
+        return authorizer.permits(client, operation, ResourceType.TOPIC, topic);
+    }
+}

@@ -1,0 +1,234 @@
+package io.weirlog.server.mover;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.weirlog.common.Futures;
+import io.weirlog.common.TopicId;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.coordinator.delay.DelaySteps;
+import io.weirlog.coordinator.delay.Parcel;
+import io.weirlog.coordinator.transaction.WriteKey;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.coordinator.TopicCreation;
+import io.weirlog.server.delay.DelayCodec;
+import io.weirlog.server.delay.DelayedTopic;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.ServiceBuilder;
+import io.weirlog.server.transaction.HeldRequest;
+import io.weirlog.server.transaction.ServiceLogs;
+import io.weirlog.server.transaction.WritePlan;
+import io.weirlog.server.transaction.WritePlans;
+import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.AppendResponse;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.PutResponse;
+import io.weirlog.v1.TopicRecords;
+import io.weirlog.v1.WriteResponse;
+import io.weirlog.v1.WrittenRecords;
+import io.weirlog.wire.Problems;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Serves `QueueService.Put`: writes records to their topic, or to `__delayed` if they are not due yet.
+///
+/// A request is written as a whole. That takes a transaction only if it has a `request_id` or several batches.
+public final class Puts {
+    private static final Duration DELAY_MAX = Duration.ofDays(365);
+    private static final long RETRY_MILLIS = 50;
+
+    private final MoverServices.Dependencies broker;
+    private final TopicLookup topics;
+    private final WritePlans plans;
+    private final Targets targets;
+    private final TopicCreation creation;
+
+    /// @param creation creates `__delayed`
+    Puts(MoverServices.Dependencies broker, Targets targets, TopicCreation creation) {
+        this.broker = broker;
+        this.topics = broker.topics();
+        this.plans = new WritePlans(topics);
+        this.targets = targets;
+        this.creation = creation;
+    }
+
+    /// Throws or fails with a [ProblemException]. The caller has checked the feature level.
+    public CompletableFuture<PutResponse> put(PutRequest request) {
+        if (request.getRecordsCount() == 0) {
+            throw ProblemException.invalid("`records` is empty");
+        }
+        if (request.hasRequestId() && Uuids.uuid(request.getRequestId()).isEmpty()) {
+            throw ProblemException.invalid("`request_id` must have 16 bytes");
+        }
+        var now = Instant.now();
+        var due = due(request, now);
+        if (due.isAfter(now.plus(DELAY_MAX))) {
+            throw ProblemException.invalid("records can be delayed by at most " + DELAY_MAX.toDays() + " days");
+        }
+        // Rounding down would deliver early.
+        var call = new Call(
+                request,
+                due.isAfter(now) ? OptionalLong.of(due.plusNanos(999_999).toEpochMilli()) : OptionalLong.empty());
+        var partition = request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty();
+        return topics.onceKnown(List.of(new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, partition)))
+                .thenComposeAsync(_ -> call.run(), call.inContext)
+                .whenComplete((_, _) -> call.held.release());
+    }
+
+    private static Instant due(PutRequest request, Instant now) {
+        return switch (request.getDueCase()) {
+            case DUE_NOT_SET -> now;
+            case DELAY -> {
+                var delay = request.getDelay();
+                if (!Durations.isValid(delay) || Durations.isNegative(delay)) {
+                    throw ProblemException.invalid("`delay` must be between 0 and " + DELAY_MAX.toDays() + " days");
+                }
+                yield now.plusSeconds(delay.getSeconds()).plusNanos(delay.getNanos());
+            }
+            case DUE_TIME -> {
+                if (!Timestamps.isValid(request.getDueTime())) {
+                    throw ProblemException.invalid("`due_time` is not a valid time");
+                }
+                yield ProtoTimes.instant(request.getDueTime());
+            }
+        };
+    }
+
+    private final class Call {
+        private final Executor inContext = Context.current().fixedContextExecutor(Runnable::run);
+        private final long deadlineNanos = System.nanoTime()
+                + TimeUnit.MILLISECONDS.toNanos(ServiceBuilder.waitMillis(MoverWrites.TIMEOUT_MILLIS));
+        private final PutRequest request;
+        /// Empty if the records are due now.
+        private final OptionalLong dueMillis;
+        private final HeldRequest held;
+
+        Call(PutRequest request, OptionalLong dueMillis) {
+            this.request = request;
+            this.dueMillis = dueMillis;
+            this.held = new HeldRequest(broker.appends().memory(), request.getSerializedSize());
+        }
+
+        private long millisLeft() {
+            return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
+        }
+
+        CompletableFuture<PutResponse> run() {
+            var records =
+                    TopicRecords.newBuilder().setTopic(request.getTopic()).addAllRecords(request.getRecordsList());
+            if (request.hasPartition()) {
+                records.setPartition(request.getPartition());
+            }
+            var parts = plans.parts(records.build());
+            if (dueMillis.isEmpty()) {
+                return write(parts, broker.clientLogs(), held::release);
+            }
+            var parcels = parts.stream().flatMap(this::parcels).toList();
+            return steps().thenComposeAsync(steps -> delay(parcels, steps), inContext);
+        }
+
+        private Stream<Parcel> parcels(WritePlan.Part part) {
+            var topic = topics.require(part.topic(), Uuids.bytes(part.id().topicId()), OptionalInt.empty());
+            var address =
+                    new Parcel.Address(part.id(), part.topic(), topics.image().index());
+            return Parcels.pack(part.records().getRecordsList(), targets.limits(topic)).stream()
+                    .map(content -> new Parcel(address, dueMillis.orElseThrow(), 0, content));
+        }
+
+        private CompletableFuture<TopicId> steps() {
+            var topic = DelayedTopic.TOPIC.in(topics.image());
+            if (topic.isPresent()) {
+                return CompletableFuture.completedFuture(topic.get().id());
+            }
+            var later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, broker.executor());
+            return creation.attempt()
+                    .exceptionally(failure ->
+                            Optional.of(String.valueOf(Futures.cause(failure).getMessage())))
+                    .thenComposeAsync(
+                            obstacle -> obstacle.isEmpty() || millisLeft() > RETRY_MILLIS
+                                    ? steps()
+                                    : ProblemException.failed(notCreated(obstacle.get())),
+                            later);
+        }
+
+        private CompletableFuture<PutResponse> delay(List<Parcel> parcels, TopicId steps) {
+            int step = DelaySteps.stepFor(dueMillis.orElseThrow() - System.currentTimeMillis());
+            var part = Parcels.inStep(
+                    new TopicPartition(steps, step), parcels.stream().map(DelayCodec::encode));
+            // The append counts for no client, so the request keeps its memory.
+            return write(List.of(part), broker.brokerLogs().withAppends(this::appendWithinQuota), () -> {});
+        }
+
+        /// The quota applies this late so that a repeated request still gets its answer.
+        private CompletableFuture<AppendResponse> appendWithinQuota(AppendRequest append) {
+            var full = broker.appends().quotas().problem(request.getTopic());
+            return full.isPresent()
+                    ? ProblemException.failed(full.get())
+                    : broker.brokerLogs().append(append);
+        }
+
+        private CompletableFuture<PutResponse> write(List<WritePlan.Part> parts, ServiceLogs logs, Runnable begun) {
+            if (parts.size() == 1 && !request.hasRequestId()) {
+                begun.run();
+                var part = parts.getFirst();
+                return logs.append(part.append(millisLeft()).build())
+                        .thenApply(response -> response(written(part, response)));
+            }
+            var key = new WriteKey(
+                    Uuids.uuid(request.getRequestId()).orElseGet(UUID::randomUUID), WritePlans.hash(request));
+            var plan = new WritePlan(Optional.of(key), parts, Optional.empty(), Optional.empty(), millisLeft());
+            return broker.writes().write(plan, logs, begun).thenApply(this::response);
+        }
+
+        private PutResponse response(WriteResponse written) {
+            var response = PutResponse.newBuilder().setRepeated(written.getRepeated());
+            if (!written.getRecords(0).getTopic().equals(InternalTopics.DELAYED)) {
+                written.getRecordsList()
+                        .forEach(records -> response.addRecordsBuilder()
+                                .setPartition(records.getPartition())
+                                .setBaseOffset(records.getBaseOffset())
+                                .setRecordCount(records.getRecordCount()));
+            } else if (request.hasDueTime()) {
+                response.setDueTime(request.getDueTime());
+            } else if (!written.getRepeated()) {
+                response.setDueTime(Timestamps.fromMillis(dueMillis.orElseThrow()));
+            }
+            return response.build();
+        }
+    }
+
+    private static WriteResponse written(WritePlan.Part part, AppendResponse response) {
+        return WriteResponse.newBuilder()
+                .addRecords(WrittenRecords.newBuilder()
+                        .setTopic(part.topic())
+                        .setPartition(part.id().partition())
+                        .setBaseOffset(response.getResults(0).getAppended().getBaseOffset())
+                        .setRecordCount(part.records().getRecordsCount()))
+                .build();
+    }
+
+    private static Problem notCreated(String obstacle) {
+        return ServerProblems.retryable(Problems.problem(
+                Status.Code.UNAVAILABLE,
+                ErrorReason.ERROR_REASON_NO_LEADER,
+                "records cannot be delayed yet: the topic " + InternalTopics.DELAYED + " cannot be created: "
+                        + obstacle));
+    }
+}

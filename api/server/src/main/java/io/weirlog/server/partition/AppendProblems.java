@@ -1,0 +1,86 @@
+package io.weirlog.server.partition;
+
+import io.grpc.Status;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.replication.append.AppendRefusal;
+import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.QuotaProblems;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.Problem;
+import io.weirlog.wire.Problems;
+import java.util.Map;
+
+/// Describes failed appends, for gRPC clients and for the reports of replicas.
+public final class AppendProblems {
+    private AppendProblems() {}
+
+    public static Problem of(AppendResult.Unknown unknown) {
+        return switch (unknown.cause()) {
+            case TIMED_OUT ->
+                Problems.problem(Status.Code.DEADLINE_EXCEEDED, ErrorReason.ERROR_REASON_TIMED_OUT, unknown.message());
+            case STORAGE_FAILED -> ServerProblems.storageFailed(unknown.message());
+            case LEADERSHIP_LOST ->
+                Problems.problem(
+                        Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_LEADER, unknown.message());
+            case SHUTTING_DOWN -> ServerProblems.shuttingDown();
+        };
+    }
+
+    public static Problem of(TopicLookup topics, String topic, TopicPartition id, AppendRefusal refusal) {
+        return switch (refusal) {
+            case AppendRefusal.InvalidBatch(var verdict) -> ServerProblems.invalidBatch(verdict);
+            case AppendRefusal.Transactional() -> ServerProblems.transactionalBatch();
+            case AppendRefusal.InternalTopic() -> ServerProblems.internalTopic(topic);
+            case AppendRefusal.UnknownPartition() -> topics.notLeader(topic, id);
+            case AppendRefusal.DiskFull(var reserveBytes) ->
+                ServerProblems.diskFull(topic, id.partition(), reserveBytes);
+            case AppendRefusal.QuotaFull(var pattern, var usedBytes, var maxBytes) ->
+                QuotaProblems.storedBytes(topic, pattern, usedBytes, maxBytes);
+            case AppendRefusal.Failed() -> ServerProblems.internal("the append failed: see the broker's log");
+            case AppendRefusal.NotLeader _ -> topics.notLeader(topic, id);
+            case AppendRefusal.NotEnoughReplicas(var inSync, var inSyncMin) ->
+                ServerProblems.retryable(Problems.problem(
+                        Status.Code.UNAVAILABLE,
+                        ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
+                        "partition " + id.partition() + " of topic '" + topic + "' has " + inSync
+                                + " replicas in sync, min.insync.replicas is " + inSyncMin
+                                + ": try again, or look for the brokers that are missing",
+                        Map.of(
+                                "topic", topic,
+                                "partition", Integer.toString(id.partition()),
+                                "in_sync_replicas", Integer.toString(inSync),
+                                "min_insync_replicas", Integer.toString(inSyncMin))));
+            case AppendRefusal.UnexpectedOffset(var expected, var logEnd) ->
+                Problems.problem(
+                        Status.Code.ABORTED,
+                        ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET,
+                        "the log ends at offset " + logEnd + ", not at the expected " + expected
+                                + ": another writer has appended",
+                        Map.of("expected", expected.toString(), "log_end_offset", logEnd.toString()));
+            case AppendRefusal.Importing() -> ServerProblems.importing(topic);
+            case AppendRefusal.NotImporting() -> ServerProblems.notImporting(topic);
+            case AppendRefusal.OutOfOrderSequence(var expected, var found) ->
+                ServerProblems.outOfOrderSequence(expected, found);
+            case AppendRefusal.UnknownProducer(var found) -> ServerProblems.unknownProducer(found);
+            case AppendRefusal.ProducerFenced(var current, var found) -> ServerProblems.producerFenced(current, found);
+            case AppendRefusal.OutsideTransaction(var start) -> ServerProblems.outsideTransaction(start);
+            case AppendRefusal.TransactionNotOpen() -> ServerProblems.transactionNotOpen();
+            case AppendRefusal.TransactionUnconfirmed(var why) -> ServerProblems.transactionUnconfirmed(why);
+            case AppendRefusal.Paused() ->
+                ServerProblems.overloaded("archive resume").toBuilder()
+                        .setMessage(
+                                "topic '" + topic + "' takes no records until `weirlog archive resume` has finished:"
+                                        + " repeat that command if it was interrupted")
+                        .build();
+            case AppendRefusal.Overloaded(var limit) -> ServerProblems.overloaded(limit);
+            case AppendRefusal.TimedOut() ->
+                Problems.problem(
+                        Status.Code.DEADLINE_EXCEEDED,
+                        ErrorReason.ERROR_REASON_TIMED_OUT,
+                        "the deadline passed while the append was queued: it was not appended");
+            case AppendRefusal.StorageFailed(var message) -> ServerProblems.storageFailed(message);
+            case AppendRefusal.ShuttingDown() -> ServerProblems.shuttingDown();
+        };
+    }
+}

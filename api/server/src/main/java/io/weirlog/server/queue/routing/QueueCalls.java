@@ -1,0 +1,108 @@
+package io.weirlog.server.queue.routing;
+
+import io.grpc.Context;
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.internal.v1.ChangeQueueRequest;
+import io.weirlog.internal.v1.ChangeQueueResponse;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.coordinator.CoordinatorCall;
+import io.weirlog.server.coordinator.CoordinatorCalls;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.QueueProblems;
+import io.weirlog.server.queue.QueuesTopic;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.Problem;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Brings calls to the coordinator of their queue. A cluster without `__queues` has no queue, and only the creation of
+/// one creates that topic. Thread-safe.
+public final class QueueCalls implements AutoCloseable {
+    /// Covers the election of a new coordinator.
+    static final long SEARCH_MILLIS = 10_000;
+
+    private final TopicLookup topics;
+    private final CoordinatorCalls<QueueRequest, QueueReply> calls;
+    private final Map<Object, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    public QueueCalls(TopicLookup topics, CoordinatorCalls<QueueRequest, QueueReply> calls) {
+        this.topics = topics;
+        this.calls = calls;
+    }
+
+    public <M, A> CompletableFuture<A> call(CoordinatorCall<M, A, QueueRequest, QueueReply> call, M message) {
+        return call(call, message, SEARCH_MILLIS);
+    }
+
+    public <M, A> CompletableFuture<A> call(
+            CoordinatorCall<M, A, QueueRequest, QueueReply> call, M message, long waitMillisMax) {
+        var queue = call.id().apply(message);
+        if (hasTopic() && refusal(queue).isEmpty()) {
+            return send(call, message, waitMillisMax);
+        }
+        return topics.newest().thenCompose(_ -> {
+            ProblemException.throwIfPresent(refusal(queue));
+            return hasTopic()
+                    ? send(call, message, waitMillisMax)
+                    : ProblemException.failed(QueueProblems.unknown(queue));
+        });
+    }
+
+    CompletableFuture<ChangeQueueResponse> create(ChangeQueueRequest request) {
+        return send(QueueRpcs.CHANGE, request, SEARCH_MILLIS);
+    }
+
+    /// Returns why there can be no queue of that name.
+    Optional<Problem> refusal(String queue) {
+        int level = topics.image().featureLevel();
+        if (!Feature.QUEUES.isIn(level)) {
+            return Optional.of(QueueProblems.unsupported(level));
+        }
+        return queue.isEmpty() || queue.length() > QueueLimits.NAME_CHARS_MAX
+                ? Optional.of(QueueProblems.invalidName(
+                        queue, "the name of a queue has 1 to " + QueueLimits.NAME_CHARS_MAX + " characters"))
+                : Optional.empty();
+    }
+
+    private boolean hasTopic() {
+        return QueuesTopic.in(topics.image()).isPresent();
+    }
+
+    /// Sends the call outside the client's context, because leases must be returned even after the client has gone.
+    private <M, A> CompletableFuture<A> send(
+            CoordinatorCall<M, A, QueueRequest, QueueReply> call, M message, long waitMillisMax) {
+        var previous = Context.ROOT.attach();
+        try {
+            return untilClosed(calls.callFromHere(call, message, waitMillisMax));
+        } finally {
+            Context.ROOT.detach(previous);
+        }
+    }
+
+    private <A> CompletableFuture<A> untilClosed(CompletableFuture<A> answer) {
+        var key = new Object();
+        inFlight.put(key, answer);
+        var _ = answer.whenComplete((_, _) -> inFlight.remove(key));
+        if (closed) {
+            fail(answer);
+        }
+        return answer;
+    }
+
+    private static void fail(CompletableFuture<?> answer) {
+        answer.completeExceptionally(new ProblemException(ServerProblems.shuttingDown()));
+    }
+
+    /// Fails the calls in flight. A stopping node drops their retries, so their threads would wait for ever.
+    @Override
+    public void close() {
+        closed = true;
+        inFlight.values().forEach(QueueCalls::fail);
+    }
+}

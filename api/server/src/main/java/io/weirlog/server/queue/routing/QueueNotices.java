@@ -1,0 +1,59 @@
+package io.weirlog.server.queue.routing;
+
+import io.weirlog.v1.ListQueuesRequest;
+import io.weirlog.v1.ListQueuesResponse;
+import io.weirlog.v1.QueueSummary;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Warns of queues that would drop jobs, or that hand out none. Either may be intended, so neither is a problem.
+public final class QueueNotices {
+    private static final int QUEUES_MAX = 5000;
+    private static final int NAMED_MAX = 10;
+    /// A health report must come while coordinators are down, and it names that problem by itself.
+    static final long LISTING_SECONDS_MAX = 2;
+
+    private static final String REMEDY = "To keep them, set --dead-topic with weirlog queue alter";
+
+    private QueueNotices() {}
+
+    static List<String> warnings(String queue, boolean lacksDeadTopic) {
+        return lacksDeadTopic
+                ? List.of("Queue '%s' has no dead topic, so it drops jobs that are buried or out of attempts. %s."
+                        .formatted(queue, REMEDY))
+                : List.of();
+    }
+
+    public static CompletableFuture<List<String>> ofHealth(
+            Function<ListQueuesRequest, CompletableFuture<ListQueuesResponse>> listing) {
+        return listing.apply(
+                        ListQueuesRequest.newBuilder().setPageSize(QUEUES_MAX).build())
+                .thenApply(page -> Stream.concat(
+                                names(page, QueueSummary::getDropsDeadJobs)
+                                        .map(names -> "queues without a dead topic drop their dead jobs: " + names
+                                                + ". " + REMEDY),
+                                names(page, QueueSummary::getPaused)
+                                        .map(names -> "paused queues hand out no jobs: " + names))
+                        .toList())
+                .exceptionally(_ -> List.of())
+                .completeOnTimeout(List.of(), LISTING_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    /// Returns one text, or none if no queue meets the condition.
+    private static Stream<String> names(ListQueuesResponse page, Predicate<QueueSummary> condition) {
+        return names(page.getQueuesList().stream()
+                .filter(condition)
+                .map(QueueSummary::getQueue)
+                .toList());
+    }
+
+    static Stream<String> names(List<String> names) {
+        var first = String.join(", ", names.subList(0, Math.min(NAMED_MAX, names.size())));
+        var rest = names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "";
+        return names.isEmpty() ? Stream.empty() : Stream.of(first + rest);
+    }
+}

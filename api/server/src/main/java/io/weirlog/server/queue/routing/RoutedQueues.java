@@ -1,0 +1,286 @@
+package io.weirlog.server.queue.routing;
+
+import io.weirlog.coordinator.queue.message.QueueRequest;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.internal.v1.ChangeQueueRequest;
+import io.weirlog.internal.v1.ChangeQueueResponse;
+import io.weirlog.internal.v1.HoldReceiptsRequest;
+import io.weirlog.internal.v1.SettleHeldRequest;
+import io.weirlog.internal.v1.SettleRangesRequest;
+import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.group.OffsetsTopic;
+import io.weirlog.server.mover.LetterRights;
+import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.LeaseMessages;
+import io.weirlog.server.queue.LetterCodec;
+import io.weirlog.server.queue.QueueProblems;
+import io.weirlog.server.queue.Queues;
+import io.weirlog.server.queue.QueuesTopic;
+import io.weirlog.server.relay.Relay;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.security.CallRights;
+import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.AlterQueueResponse;
+import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.CreateQueueResponse;
+import io.weirlog.v1.DeleteQueueResponse;
+import io.weirlog.v1.DescribeGroupRequest;
+import io.weirlog.v1.DescribeQueueRequest;
+import io.weirlog.v1.DescribeQueueResponse;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.KickQueueRequest;
+import io.weirlog.v1.KickQueueResponse;
+import io.weirlog.v1.ListQueuesRequest;
+import io.weirlog.v1.ListQueuesResponse;
+import io.weirlog.v1.SeekQueueRequest;
+import io.weirlog.v1.SeekQueueResponse;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Implements [Queues] by calls to the coordinators.
+public final class RoutedQueues implements Queues {
+    private final TopicLookup topics;
+    private final QueueCalls calls;
+    private final QueueListing listing;
+    private final QueuePositions positions;
+    private final Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup;
+
+    public RoutedQueues(
+            TopicLookup topics,
+            QueueCalls calls,
+            QueueListing listing,
+            QueuePositions positions,
+            Function<DescribeGroupRequest, CompletableFuture<?>> describeGroup) {
+        this.topics = topics;
+        this.calls = calls;
+        this.listing = listing;
+        this.positions = positions;
+        this.describeGroup = describeGroup;
+    }
+
+    @Override
+    public Taking take(
+            String queue, UUID request, String holder, List<Settlement> settlements, QueueRequest.Wish wish) {
+        return new RoutedTake(
+                calls,
+                new QueueRequest.Take(
+                        queue, request, ThreadLocalRandom.current().nextLong(), holder, settlements, wish));
+    }
+
+    @Override
+    public CompletableFuture<List<Settlement.Outcome>> settle(String queue, List<Settlement> settlements) {
+        var message = SettleRangesRequest.newBuilder()
+                .setQueue(queue)
+                .addAllSettlements(LeaseMessages.encodeSettlements(settlements));
+        return calls.call(QueueRpcs.SETTLE, message.build())
+                .thenApply(settled -> LeaseMessages.decodeOutcomes(settled.getOutcomesList()));
+    }
+
+    @Override
+    public CompletableFuture<Void> settleHeld(QueueRequest.SettleHeld request) {
+        var message = SettleHeldRequest.newBuilder()
+                .setQueue(request.queue())
+                .setHolder(request.holder())
+                .setVerdict(LeaseMessages.encodeVerdict(request.verdict()));
+        request.partitions().ifPresent(only -> message.setOnly(LeaseMessages.encodeAll(only)));
+        return calls.call(QueueRpcs.SETTLE_HELD, message.build()).thenAccept(_ -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> hold(QueueRequest.Hold request, long waitMillisMax) {
+        var message = HoldReceiptsRequest.newBuilder()
+                .setQueue(request.queue())
+                .setProducerId(request.transaction().producerId())
+                .setTransactionNumber(request.transaction().number());
+        request.receipts().forEach(receipt -> message.addReceipts(receipt.toBytes()));
+        return calls.call(QueueRpcs.HOLD, message.build(), waitMillisMax).thenAccept(_ -> {});
+    }
+
+    @Override
+    public CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, ClientIdentity client) {
+        return create(request, client, () -> {});
+    }
+
+    /// @param check runs last before the queue is created, and may throw a [ProblemException]
+    public CompletableFuture<CreateQueueResponse> create(
+            CreateQueueRequest request, ClientIdentity client, Runnable check) {
+        var queue = request.getQueue();
+        var given = SettingsMessages.asChange(request);
+        var message = change(queue).setUser(client.principalName());
+        return topics.newest()
+                .thenCompose(_ -> {
+                    ProblemException.throwIfPresent(calls.refusal(queue));
+                    if (request.hasRequestId()) {
+                        message.setRequestId(Uuids.bytes(LeaseMessages.requestId(request.getRequestId())));
+                    }
+                    var change = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
+                            ? SettingsMessages.withPatience(given)
+                            : given;
+                    message.setCreate(change);
+                    var settings = changed(change, QueueSettings.DEFAULT);
+                    return refuseGroup(queue)
+                            .thenRun(check)
+                            .thenCompose(_ -> positions.starts(queue, QueueSettings.DEFAULT, settings));
+                })
+                .thenCompose(offsets -> calls.create(
+                        signed(message, client).addAllOffsets(offsets).build()))
+                .thenApply(done -> CreateQueueResponse.newBuilder()
+                        .addAllWarnings(QueueNotices.warnings(
+                                queue, request.getSettings().getDeadTopic().isEmpty()))
+                        .setCoordinator(done.getCoordinator())
+                        .build());
+    }
+
+    /// Fails if a consumer group has the queue's name, because Kafka's tools and the access rules use one namespace for
+    /// both. The two coordinators can race; a group and a queue of the same name then work side by side.
+    private CompletableFuture<Void> refuseGroup(String queue) {
+        if (OffsetsTopic.in(topics.image()).isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var request = DescribeGroupRequest.newBuilder()
+                .setGroupId(queue)
+                .setWithoutOffsets(true)
+                .build();
+        return describeGroup.apply(request).handle((_, failure) -> {
+            var problem = failure == null
+                    ? QueueProblems.invalidName(
+                            queue, "a consumer group has this name: delete it, or choose another name")
+                    : Relay.problem(topics.self(), failure);
+            if (problem.getReason() != ErrorReason.ERROR_REASON_UNKNOWN_GROUP
+                    && problem.getReason() != ErrorReason.ERROR_REASON_INVALID_GROUP) {
+                throw new ProblemException(problem);
+            }
+            return null;
+        });
+    }
+
+    @Override
+    public CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request, ClientIdentity client) {
+        return alter(request, client, (_, _) -> {});
+    }
+
+    /// @param check gets the settings before and after the change, and may throw a [ProblemException]
+    public CompletableFuture<AlterQueueResponse> alter(
+            AlterQueueRequest request, ClientIdentity client, BiConsumer<QueueSettings, QueueSettings> check) {
+        return topics.newest()
+                .thenCompose(_ -> describe(request.getQueue()))
+                .thenCompose(queue -> {
+                    var before = SettingsMessages.decode(queue);
+                    var after = changed(request, before);
+                    check.accept(before, after);
+                    return positions.starts(request.getQueue(), before, after);
+                })
+                .thenCompose(offsets -> calls.call(
+                        QueueRpcs.CHANGE,
+                        signed(change(request.getQueue()), client)
+                                .setAlter(request)
+                                .addAllOffsets(offsets)
+                                .build()))
+                .thenApply(done -> AlterQueueResponse.newBuilder()
+                        .addAllWarnings(QueueNotices.warnings(
+                                request.getQueue(),
+                                request.getSettings().hasDeadTopic()
+                                        && request.getSettings().getDeadTopic().isEmpty()))
+                        .setCoordinator(done.getCoordinator())
+                        .build());
+    }
+
+    private ChangeQueueRequest.Builder signed(ChangeQueueRequest.Builder change, ClientIdentity client) {
+        return Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
+                ? change.setConfigurer(LetterCodec.value(LetterRights.configurer(client)))
+                : change;
+    }
+
+    /// Validates early, so that a refused request creates no topic.
+    private QueueSettings changed(AlterQueueRequest change, QueueSettings before) {
+        SettingsMessages.check(change);
+        var after = SettingsMessages.apply(change, before);
+        ProblemException.throwIfPresent(after.problem().map(ServerProblems::invalidRequest));
+        if (after.needsControls() && !before.needsControls()) {
+            QueueControls.requireLevel(topics.image());
+        }
+        return after;
+    }
+
+    @Override
+    public CompletableFuture<DescribeQueueResponse> describe(String queue) {
+        return calls.call(
+                QueueRpcs.DESCRIBE,
+                DescribeQueueRequest.newBuilder().setQueue(queue).build());
+    }
+
+    @Override
+    public CompletableFuture<DescribeQueueResponse> measure(String queue) {
+        return describe(queue).thenCompose(positions::withEnds);
+    }
+
+    @Override
+    public CompletableFuture<ListQueuesResponse> list(ListQueuesRequest request) {
+        return listing.everywhere(request, CallRights.current());
+    }
+
+    @Override
+    public CompletableFuture<SeekQueueResponse> seek(SeekQueueRequest request) {
+        return seek(request, _ -> {});
+    }
+
+    /// @param check gets each topic that is moved, and may throw a [ProblemException]
+    public CompletableFuture<SeekQueueResponse> seek(SeekQueueRequest request, Consumer<String> check) {
+        return describe(request.getQueue())
+                .thenCompose(queue -> positions
+                        .seek(queue, request.getSeeksList(), check)
+                        .thenCompose(found -> {
+                            var response = SeekQueueResponse.newBuilder()
+                                    .setCoordinator(QueuesTopic.coordinator(request.getQueue(), topics));
+                            var message = change(request.getQueue()).setSeek(true);
+                            for (var one : found) {
+                                response.addPositions(one.position());
+                                message.addOffsets(one.offset());
+                            }
+                            positions.markRestore(request.getSeeksList(), message);
+                            response.setDroppedJobs(QueueControls.skippedJobs(queue, response.getPositionsList()));
+                            return request.getValidateOnly() || found.isEmpty()
+                                    ? CompletableFuture.completedFuture(response.build())
+                                    : calls.call(QueueRpcs.CHANGE, message.build())
+                                            .thenApply(_ -> response.build());
+                        }));
+    }
+
+    @Override
+    public CompletableFuture<KickQueueResponse> kick(KickQueueRequest request) {
+        return calls.call(
+                QueueRpcs.KICK,
+                request.hasRequestId()
+                        ? request
+                        : request.toBuilder()
+                                .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                                .build());
+    }
+
+    @Override
+    public CompletableFuture<DeleteQueueResponse> delete(String queue) {
+        var call = QueueRpcs.CHANGE.removing(
+                ErrorReason.ERROR_REASON_UNKNOWN_QUEUE, ChangeQueueResponse.getDefaultInstance());
+        return calls.call(call, change(queue).setDelete(true).build())
+                .thenApply(done -> DeleteQueueResponse.newBuilder()
+                        .setCoordinator(done.getCoordinator())
+                        .build());
+    }
+
+    public QueueControls controls() {
+        return new QueueControls(topics, calls, this);
+    }
+
+    static ChangeQueueRequest.Builder change(String queue) {
+        return ChangeQueueRequest.newBuilder().setQueue(queue).setRequestId(Uuids.bytes(UUID.randomUUID()));
+    }
+}

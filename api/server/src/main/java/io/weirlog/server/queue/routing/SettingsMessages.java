@@ -1,0 +1,208 @@
+package io.weirlog.server.queue.routing;
+
+import io.weirlog.coordinator.queue.message.QueueLimits;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Start;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.partition.RecordCodec;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.CreateQueueRequest;
+import io.weirlog.v1.DescribeQueueResponse;
+import io.weirlog.v1.Isolation;
+import io.weirlog.v1.QueueTopic;
+import io.weirlog.v1.StartPosition;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Converts a queue's settings from and to the contract's messages. The machine validates their values.
+public final class SettingsMessages {
+    private SettingsMessages() {}
+
+    /// Refuses what [#apply] cannot express.
+    static void check(AlterQueueRequest change) {
+        var settings = change.getSettings();
+        if (settings.getStart().hasOffset()) {
+            throw ProblemException.invalid("`start` cannot be an offset: use SeekQueue for single partitions");
+        }
+        if (settings.hasStart() && settings.hasStartAgo()) {
+            throw ProblemException.invalid("`start` and `start_ago` exclude each other");
+        }
+        if (settings.getIsolation() == Isolation.UNRECOGNIZED) {
+            throw ProblemException.invalid("`isolation` is unknown");
+        }
+        if (Math.max(change.getSetTopicsCount(), change.getRemoveTopicsCount()) > QueueLimits.TOPICS_MAX) {
+            throw ProblemException.invalid("a queue has at most " + QueueLimits.TOPICS_MAX + " topics");
+        }
+        namedTopics(change).stream()
+                .filter(InternalTopics::isReserved)
+                .findFirst()
+                .ifPresent(topic -> {
+                    throw new ProblemException(ServerProblems.internalTopic(topic));
+                });
+    }
+
+    /// Returns the topics that the change lets the queue read or write.
+    public static List<String> namedTopics(AlterQueueRequest change) {
+        return Stream.concat(
+                        change.getSetTopicsList().stream().map(QueueTopic::getTopic),
+                        Stream.of(change.getSettings().getDeadTopic()).filter(name -> !name.isEmpty()))
+                .toList();
+    }
+
+    /// Returns a new queue's differences from the defaults.
+    public static AlterQueueRequest asChange(CreateQueueRequest request) {
+        return AlterQueueRequest.newBuilder()
+                .setQueue(request.getQueue())
+                .addAllSetTopics(request.getTopicsList())
+                .setSettings(request.getSettings())
+                .build();
+    }
+
+    static QueueSettings apply(AlterQueueRequest change, QueueSettings stored) {
+        var given = change.getSettings();
+        var before = given.hasMaxAttempts() && given.getMaxAttempts() != stored.attemptsMax()
+                ? withoutPatience(stored)
+                : stored;
+        var topics = new TreeMap<>(before.topics());
+        change.getRemoveTopicsList().forEach(topics::remove);
+        change.getSetTopicsList().forEach(topic -> topics.put(topic.getTopic(), topic.getPriority()));
+        var labels = new TreeMap<>(before.labels());
+        labels.putAll(given.getShareConfigsMap());
+        labels.values().removeIf(String::isEmpty);
+        long backoff = given.hasBackoff() ? ProtoTimes.millis(given.getBackoff()) : before.backoffMillis();
+        return before.toBuilder()
+                .topics(topics)
+                .labels(labels)
+                .paused(given.hasPaused() ? given.getPaused() : before.paused())
+                .crashesMax(given.hasMaxCrashes() ? given.getMaxCrashes() : before.crashesMax())
+                .jitter(given.hasJitter() ? given.getJitter() : before.jitter() && !namesBackoff(given))
+                .start(start(given).orElse(before.start()))
+                .leaseMillis(given.hasLease() ? ProtoTimes.millis(given.getLease()) : before.leaseMillis())
+                .attemptsMax(given.hasMaxAttempts() ? given.getMaxAttempts() : before.attemptsMax())
+                .backoffMillis(backoff)
+                .backoffMillisMax(
+                        given.hasMaxBackoff()
+                                ? ProtoTimes.millis(given.getMaxBackoff())
+                                : Math.max(backoff, before.backoffMillisMax()))
+                .openMax(given.hasMaxOpenJobs() ? given.getMaxOpenJobs() : before.openMax())
+                .ordered(given.hasOrderByKey() ? given.getOrderByKey() : before.ordered())
+                .committedOnly(
+                        given.getIsolation() == Isolation.ISOLATION_UNSPECIFIED
+                                ? before.committedOnly()
+                                : given.getIsolation() == Isolation.ISOLATION_READ_COMMITTED)
+                .deadTopic(
+                        given.hasDeadTopic()
+                                ? Optional.of(given.getDeadTopic()).filter(name -> !name.isEmpty())
+                                : before.deadTopic())
+                .build();
+    }
+
+    private static boolean namesBackoff(io.weirlog.v1.QueueSettings given) {
+        return given.hasBackoff() || given.hasMaxBackoff();
+    }
+
+    /// Adds the defaults of feature level 4 to the settings of a new queue. A request that limits the attempts itself,
+    /// as Kafka's port and a restore do, keeps the earlier defaults.
+    static AlterQueueRequest withPatience(AlterQueueRequest creation) {
+        var given = creation.getSettings();
+        if (given.hasMaxAttempts()) {
+            return creation;
+        }
+        var patient = QueueSettings.PATIENT;
+        var settings = io.weirlog.v1.QueueSettings.newBuilder().setMaxCrashes(patient.crashesMax());
+
+        if (!namesBackoff(given)) {
+            // A released program that chose its backoff has reckoned with five attempts.
+            settings.setMaxAttempts(patient.attemptsMax())
+                    .setMaxBackoff(ProtoTimes.duration(patient.backoffMillisMax()))
+                    .setJitter(patient.jitter());
+        }
+        return creation.toBuilder().setSettings(settings.mergeFrom(given)).build();
+    }
+
+    /// Takes back the untouched defaults of [#withPatience]. A released program that sets the attempts later expects
+    /// to get them all, also by letting leases expire, and over the released span of time.
+    private static QueueSettings withoutPatience(QueueSettings settings) {
+        var patient = QueueSettings.PATIENT;
+        var released = QueueSettings.DEFAULT;
+        if (settings.crashesMax() != patient.crashesMax()
+                || !List.of(patient.attemptsMax(), released.attemptsMax()).contains(settings.attemptsMax())) {
+            return settings;
+        }
+        var plain = settings.toBuilder().crashesMax(released.crashesMax());
+        if (settings.jitter() && settings.backoffMillisMax() == patient.backoffMillisMax()) {
+            plain.jitter(released.jitter()).backoffMillisMax(released.backoffMillisMax());
+        }
+        return plain.build();
+    }
+
+    private static Optional<Start> start(io.weirlog.v1.QueueSettings given) {
+        if (given.hasStartAgo()) {
+            return Optional.of(new Start.Ago(ProtoTimes.millis(given.getStartAgo())));
+        }
+        return switch (given.getStart().getPositionCase()) {
+            case EARLIEST -> Optional.of(Start.EARLIEST);
+            case LATEST -> Optional.of(Start.LATEST);
+            case TIMESTAMP ->
+                Optional.of(new Start.Time(RecordCodec.millis(given.getStart().getTimestamp())));
+            case OFFSET, POSITION_NOT_SET -> Optional.empty();
+        };
+    }
+
+    public static QueueSettings decode(DescribeQueueResponse queue) {
+        return apply(
+                AlterQueueRequest.newBuilder()
+                        .addAllSetTopics(queue.getSummary().getTopicsList())
+                        .setSettings(queue.getSettings())
+                        .build(),
+                QueueSettings.DEFAULT);
+    }
+
+    static io.weirlog.v1.QueueSettings encode(QueueSettings settings) {
+        var message = io.weirlog.v1.QueueSettings.newBuilder()
+                .setLease(ProtoTimes.duration(settings.leaseMillis()))
+                .setMaxAttempts(settings.attemptsMax())
+                .setBackoff(ProtoTimes.duration(settings.backoffMillis()))
+                .setMaxBackoff(ProtoTimes.duration(settings.backoffMillisMax()))
+                .setMaxOpenJobs(settings.openMax())
+                .setOrderByKey(settings.ordered())
+                .setIsolation(isolation(settings))
+                .setDeadTopic(settings.deadTopic().orElse(""))
+                .putAllShareConfigs(settings.labels());
+        if (settings.paused()) {
+            message.setPaused(true);
+        }
+        if (settings.crashesMax() > 0) {
+            message.setMaxCrashes(settings.crashesMax());
+        }
+        if (settings.jitter()) {
+            message.setJitter(true);
+        }
+        return settings.start() instanceof Start.Ago(var millis)
+                ? message.setStartAgo(ProtoTimes.duration(millis)).build()
+                : message.setStart(position(settings.start())).build();
+    }
+
+    static Isolation isolation(QueueSettings settings) {
+        return settings.committedOnly() ? Isolation.ISOLATION_READ_COMMITTED : Isolation.ISOLATION_READ_UNCOMMITTED;
+    }
+
+    /// Converts a start to a position. A relative time is resolved against the current clock.
+    public static StartPosition position(Start start) {
+        var position = StartPosition.newBuilder();
+        switch (start) {
+            case Start.Earliest() -> position.setEarliest(StartPosition.Earliest.getDefaultInstance());
+            case Start.Latest() -> position.setLatest(StartPosition.Latest.getDefaultInstance());
+            case Start.At(var offset) -> position.setOffset(offset.value());
+            case Start.Time(var millis) -> position.setTimestamp(RecordCodec.timestamp(millis));
+            case Start.Ago(var millis) ->
+                position.setTimestamp(RecordCodec.timestamp(System.currentTimeMillis() - millis));
+        }
+        return position.build();
+    }
+}

@@ -1,0 +1,106 @@
+package io.weirlog.server.mover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.AccessEvent;
+import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessRule;
+import io.weirlog.metadata.access.HostPattern;
+import io.weirlog.metadata.access.Operation;
+import io.weirlog.metadata.access.ResourcePattern;
+import io.weirlog.metadata.access.ResourceType;
+import io.weirlog.server.config.AuthMode;
+import io.weirlog.server.queue.LetterCodec;
+import io.weirlog.server.request.ClientIdentity;
+import io.weirlog.server.request.ClientIdentity.Principal;
+import io.weirlog.server.request.LoginMethod;
+import io.weirlog.server.security.AclAuthorizer;
+import io.weirlog.server.security.AuditLog;
+import io.weirlog.server.security.DenialRecorder;
+import io.weirlog.server.security.FixedRights;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ConfigurerRightsTest {
+    private static final ClientIdentity NOBODY =
+            ClientIdentity.at("client", Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
+
+    private AccessImage access = AccessImage.EMPTY;
+    private final LetterRights rights = new LetterRights(new AclAuthorizer(
+            AuthMode.ON,
+            false,
+            new FixedRights(Set.of(), false, () -> MetadataImage.EMPTY),
+            () -> access,
+            new DenialRecorder(new SimpleMeterRegistry(), new AuditLog(Clock.systemUTC()))));
+
+    private void allow(Operation operation, String topic) {
+        var rule = new AccessRule(
+                ResourcePattern.literal(ResourceType.TOPIC, topic), "ann", HostPattern.ANY, operation, true);
+        access = access.evolve(new AccessEvent.RulesChanged(List.of(), List.of(rule)));
+    }
+
+    private static Configurer stored(ClientIdentity client) {
+        return LetterCodec.configurer(
+                LetterCodec.value(LetterRights.configurer(client)).build());
+    }
+
+    private static Configurer user(String name, LoginMethod method, String... roles) {
+        return stored(NOBODY.provedToBe(new Principal.User(name, method, Set.of(roles), Optional.empty())));
+    }
+
+    private boolean copies(Configurer who) {
+        return rights.refusal(who, "pay", "dead").isEmpty();
+    }
+
+    @Test
+    void aUserNeedsBothRightsAndTheAdminTokenNone() {
+        allow(Operation.READ, "pay");
+        assertFalse(copies(user("ann", LoginMethod.TOKEN)));
+        allow(Operation.WRITE, "dead");
+        assertTrue(copies(user("ann", LoginMethod.TOKEN)));
+        assertTrue(copies(user("admin", LoginMethod.ADMIN_TOKEN)));
+        assertFalse(copies(user("admin", LoginMethod.OPENID)));
+    }
+
+    @Test
+    void theRolesOfATokenAndTheAddressAreKept() {
+        assertEquals(
+                new Configurer("ann", Configurer.Login.USER, List.of("a", "b"), NOBODY.peerHost()),
+                user("ann", LoginMethod.OPENID, "b", "a"));
+    }
+
+    @Test
+    void aBareNameStopsOnlyCopiesThatWouldShowItForbiddenRecords() {
+        var ann = new Configurer("ann", Configurer.Login.UNKNOWN, List.of(), "");
+        assertTrue(copies(stored(NOBODY)));
+        assertTrue(copies(ann));
+        allow(Operation.READ, "dead");
+        assertFalse(copies(ann));
+        allow(Operation.READ, "pay");
+        assertTrue(copies(ann));
+    }
+
+    @Test
+    void aClientThatAddsATopicAnswersOnlyForThatTopic() {
+        var ann = user("ann", LoginMethod.TOKEN);
+        var bob = user("bob", LoginMethod.TOKEN);
+        var wished = QueueSettings.DEFAULT.toBuilder().topics(Map.of("pay", 0)).deadTopic(Optional.of("dead"));
+        var first = ann.signed(QueueSettings.DEFAULT, wished.build(), true);
+        var second = first.toBuilder().topics(Map.of("pay", 0, "mail", 0)).build();
+        assertEquals(
+                Map.of("pay", ann, "mail", bob),
+                bob.signed(first, second, false).configurers());
+    }
+}

@@ -1,0 +1,199 @@
+package io.weirlog.server.mover;
+
+import static io.weirlog.server.mover.SomeQueue.refusal;
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.CapacityKey;
+import io.weirlog.client.CapacitySubject;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.config.ConfigKeys;
+import io.weirlog.server.fixture.TestCluster;
+import io.weirlog.v1.CreateTopicRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.JobOutcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The scenarios on three nodes, and those with outages and quotas.
+@Tag("long")
+class MoversClusterTest extends MoverScenarios {
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        cluster = new TestCluster(folder, 3, 3).with(ConfigKeys.HTTP_PORT, "0").startAll();
+        // The internal topics get their replicas while all nodes run.
+        var queue = SomeQueue.create(cluster.node(1), "first");
+        queue.put(queue.request(1, "a"));
+        queue.awaitValues("first", "a");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Override
+    SomeQueue queue(String name) {
+        return SomeQueue.create(cluster.node(1), name);
+    }
+
+    private static void awaitInSync() {
+        await("all replicas are in sync", () -> metric("weirlog_cluster_partitions_under_replicated", 1, 2, 3) == 0);
+    }
+
+    private static long metric(String name, int... nodes) {
+        long sum = 0;
+        for (int node : nodes) {
+            var uri = URI.create(
+                    "http://127.0.0.1:" + cluster.node(node).node.httpPort().orElseThrow() + "/metrics");
+            try (var page = uri.toURL().openStream()) {
+                sum += new String(page.readAllBytes(), StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.replaceFirst("node=\"\\d+\",?", "").startsWith(name))
+                        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                        .sum();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return sum;
+    }
+
+    @Test
+    void unavailableAndDeletedTopicsHoldUpNoOther() {
+        var queue = queue("outage");
+        var away = CreateTopicRequest.newBuilder().setName("away");
+        IntStream.range(0, SomeQueue.PARTITIONS)
+                .forEach(_ -> away.addReplicasBuilder().addBrokerIds(3));
+        queue.node().admin().createTopic(away.build());
+        queue.node().createTopic("deleted", 1, Map.of());
+        awaitInSync();
+        cluster.stop(3);
+        try {
+            queue.put(queue.request(3_600_000, "a", "b", "c").setTopic("deleted"));
+            queue.node().client().admin().deleteTopic("deleted");
+            queue.node().createTopic("deleted", 1, Map.of());
+            queue.put(queue.request(500, "d", "e").setTopic("away"));
+            queue.put(queue.request(500, "f"));
+            queue.awaitValues("outage", "f");
+            await(() -> metric("weirlog_delayed_overdue_jobs", 1, 2) == 2);
+            await(() -> metric("weirlog_delayed_jobs{topic=\"away\"", 1, 2) == 2);
+        } finally {
+            cluster.start(3);
+        }
+        queue.awaitValues("away", "d", "e");
+        await(() -> metric("weirlog_delayed_dropped_jobs", 1, 2, 3) == 3);
+        assertEquals(List.of(), queue.node().values("deleted", 0));
+    }
+
+    /// A large batch is older than a millisecond when it reaches a leader on another node.
+    @Test
+    void recordsThatTheirLeaderRefusesHoldUpNoOther() {
+        var queue = queue("refused");
+        var large = "x".repeat(900_000);
+        queue.alterTopic(queue.results(), "message.timestamp.before.max.ms", "0");
+        for (int partition = 0; partition < SomeQueue.PARTITIONS; partition++) {
+            queue.put(queue.request(500, large).setTopic(queue.results()).setPartition(partition));
+        }
+        queue.put(queue.request(500, "behind"));
+        queue.awaitValues(queue.name(), "behind");
+        await(() -> metric("weirlog_delayed_overdue_jobs", 1, 2, 3) > 0);
+        queue.alterTopic(queue.results(), "message.timestamp.before.max.ms", "3600000");
+        await(() -> metric("weirlog_delayed_overdue_jobs", 1, 2, 3) == 0);
+        for (int partition = 0; partition < SomeQueue.PARTITIONS; partition++) {
+            int number = partition;
+            await(() -> queue.node().values(queue.results(), number).contains(large));
+        }
+    }
+
+    @Test
+    void delayedRecordsFillTheirQuotaAndStillArrive() {
+        var queue = queue("limited");
+        queue.node()
+                .client()
+                .admin()
+                .access()
+                .alterCapacityQuota(
+                        new CapacitySubject.Topics("limited"),
+                        Map.of(CapacityKey.STORED_BYTES, 1_000_000L),
+                        Set.of(),
+                        Optional.empty());
+        for (int partition = 0; partition < SomeQueue.PARTITIONS; partition++) {
+            queue.put(queue.request(6_000, "due").setPartition(partition));
+        }
+        var large = queue.request(MONTH_MILLIS, "x".repeat(400_000)).setRequestId(Uuids.bytes(UUID.randomUUID()));
+        queue.put(large);
+        await(() -> queue.node()
+                        .client()
+                        .admin()
+                        .access()
+                        .listCapacityQuotas()
+                        .getFirst()
+                        .used()
+                        .getOrDefault(CapacityKey.STORED_BYTES, 0L)
+                > 1_200_000);
+        queue.awaitValues("limited", "due", "due", "due");
+        assertEquals(
+                ErrorReason.ERROR_REASON_QUOTA_FULL, refusal(() -> queue.put(queue.request(MONTH_MILLIS, "more"))));
+        assertTrue(queue.put(large).getRepeated());
+        for (int partition = 0; partition < SomeQueue.PARTITIONS; partition++) {
+            var write = queue.finishing(List.of(), "more").clearReceipts();
+            write.getRecordsBuilder(0).setPartition(partition);
+            assertEquals(ErrorReason.ERROR_REASON_QUOTA_FULL, refusal(() -> queue.write(write)));
+        }
+    }
+
+    @Test
+    void deliveredRecordsGiveTheirRoomBack() {
+        var queue = queue("room");
+        for (int i = 0; i < 40; i++) {
+            queue.put(queue.request(500, "x".repeat(1_000_000)));
+        }
+        queue.awaitFigures(figures -> figures.getReady() >= 40 && figures.getDelayed() == 0);
+        var size = "weirlog_topic_size_bytes{topic=\"__delayed\"";
+        await(() -> metric(size, 1) + " bytes stay", () -> metric(size, 1) > 0 && metric(size, 1) < 20_000_000);
+    }
+
+    @Test
+    void nextLeadersResumeDelayedAndDyingJobs() {
+        var queue = queue("failover");
+        var values = IntStream.range(0, 60).mapToObj(Integer::toString).toArray(String[]::new);
+        queue.node().client().admin().deleteTopic(queue.deadTopic());
+        queue.put(queue.request(0, values));
+        queue.settle(queue.take(values.length), JobOutcome.JOB_OUTCOME_BURY, "");
+        for (int i = 0; i < values.length; i++) {
+            queue.put(queue.request(1 + 200L * i, values[i]).setTopic(queue.results()));
+        }
+        for (int node = 1; node <= 3; node++) {
+            awaitInSync();
+            cluster.restart(node);
+        }
+        var after = new SomeQueue(cluster.node(1), queue.name());
+        after.awaitFigures(figures -> figures.getDying() == values.length);
+        after.node().createTopic(after.deadTopic(), SomeQueue.PARTITIONS, Map.of());
+        after.awaitFigures(figures -> figures.getDead() == values.length && figures.getDying() == 0);
+        after.awaitValues(after.deadTopic(), values);
+        after.awaitValues(after.results(), values);
+        assertEquals(25, after.kick(25));
+        after.take(25);
+        assertEquals(35, after.kick(0));
+        after.take(35);
+    }
+}
