@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /// Rewrites the spellings of `rpk`, `kcat` and Kafka's tools before a command line is parsed, so that the help shows
 /// one name for each thing. A valid command line keeps its meaning.
 final class Aliases {
-    /// These may stand before the command. Each takes a value.
+    /// These options may precede the command. Each takes a value.
     private static final Set<String> COMMON = Set.of(
             "-b",
             "--bootstrap-server",

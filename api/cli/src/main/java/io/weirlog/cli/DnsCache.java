@@ -9,7 +9,8 @@ final class DnsCache {
 
     private DnsCache() {}
 
-    /// Counts if no name was resolved before: then Java has read the first two. gRPC reads the third.
+    /// Must run before the first name is resolved, when Java reads the two security properties. gRPC reads the system
+    /// property.
     static void forgetSoon() {
         Security.setProperty("networkaddress.cache.ttl", SECONDS_MAX);
         Security.setProperty("networkaddress.cache.negative.ttl", "0");

@@ -16,7 +16,7 @@ import picocli.CommandLine;
 
 /// The process behind `weirlog`: runs one command and exits with 0 (done), 1 (failed) or 2 (invalid usage).
 public final class Main {
-    /// How wide the terminal is; the launcher knows.
+    /// The launcher passes the terminal's width in this property.
     private static final String COLUMNS_PROPERTY = "weirlog.terminal.columns";
 
     private static final int COLUMNS_MIN = 80;
@@ -51,7 +51,7 @@ public final class Main {
         return unwritten.isPresent() && code == CommandLine.ExitCode.OK ? CommandLine.ExitCode.SOFTWARE : code;
     }
 
-    /// With all commands.
+    /// Returns a parser with all subcommands.
     static CommandLine commandLine(Streams streams) {
         return commandLine(streams, Subcommands.ALL);
     }

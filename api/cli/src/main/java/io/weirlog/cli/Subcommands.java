@@ -36,7 +36,7 @@ final class Subcommands {
 
     private static final Entry COMPLETION = new Entry("completion", CompletionCommand::new);
 
-    /// In the order of the help.
+    /// All commands, in the order of the help.
     static final List<Entry> ALL = List.of(
             new Entry("quickstart", QuickstartCommand::new),
             new Entry("dev", DevCommand::new),

@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/// Stores objects in a bucket. It uses only the four requests that all services with the API of S3 answer alike: no
+/// Stores objects in a bucket. It uses only the four requests that all S3-compatible services handle identically: no
 /// multipart uploads, conditional writes or batch deletions.
 final class S3Store implements ObjectStore {
     private static final int RANGE_NOT_SATISFIABLE = 416;

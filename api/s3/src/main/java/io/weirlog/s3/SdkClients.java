@@ -49,7 +49,7 @@ final class SdkClients implements AutoCloseable {
                         Proxy.Type.HTTP, InetSocketAddress.createUnresolved(address.getHost(), address.getPort())));
     }
 
-    /// Other services than Amazon's have refused checksum trailers and chunked bodies, so requests have neither.
+    /// Some S3-compatible services reject checksum trailers and chunked bodies, so requests use neither.
     S3Client s3(AwsCredentialsProvider credentials) {
         var builder = S3Client.builder()
                 .httpClient(UrlConnectionHttpClient.create(this::connection))
@@ -61,7 +61,8 @@ final class SdkClients implements AutoCloseable {
         return owned(builder.build());
     }
 
-    /// @param endpoint absent: the store's own endpoint, so that a token for a private service never goes to Amazon
+    /// @param endpoint the STS endpoint. The default is the store's own endpoint, so that a token for a private service
+    ///     never goes to Amazon
     StsClient sts(Optional<URI> endpoint) {
         var builder = StsClient.builder().httpClient(UrlConnectionHttpClient.create(this::connection));
         configure(builder, endpoint.or(service::endpoint), AnonymousCredentialsProvider.create());

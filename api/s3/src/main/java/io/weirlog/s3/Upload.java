@@ -62,7 +62,7 @@ final class Upload implements ContentStreamProvider, Closeable {
         }
     }
 
-    /// Returns the failure of the body itself, which the SDK reports like one of the network.
+    /// Returns any failure to read the body, which the SDK reports as a network failure.
     Optional<IOException> bodyFailure() {
         return bodyFailure;
     }
@@ -79,7 +79,7 @@ final class Upload implements ContentStreamProvider, Closeable {
     }
 
     private IOException failed(IOException failure) {
-        // The deadline interrupts the thread, which is no fault of the body.
+        // A failure after the deadline has interrupted the thread is not caused by the body.
         bodyFailure = Optional.of(failure).filter(_ -> !Thread.currentThread().isInterrupted());
         return failure;
     }

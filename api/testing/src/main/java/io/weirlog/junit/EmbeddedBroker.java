@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// A cluster of one broker in this process, for tests. It has free ports of the loopback interface, and a temporary
-/// folder that is deleted when it is closed. Thread-safe.
+/// A single-broker cluster in this process, for tests. It uses free loopback ports, and a temporary directory that is
+/// deleted on close. Thread-safe.
 public final class EmbeddedBroker implements AutoCloseable {
     /// The Java version for which the server is compiled.
     static final int JAVA_VERSION_MIN = 25;
@@ -61,7 +61,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         return node.address();
     }
 
-    /// For the `bootstrap.servers` of Kafka's clients: `host:port`.
+    /// Returns the `host:port` for a Kafka client's `bootstrap.servers`.
     public String kafkaAddress() {
         return node.kafkaAddress();
     }
@@ -83,8 +83,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         return name;
     }
 
-    /// Waits until a topic has at least `count` records, and returns all that it has then. Those of one partition are
-    /// in order. Records of transactions count once these are committed.
+    /// Waits until a topic has at least `count` records, and returns all its records, in order within each partition.
+    /// Transactional records count only once committed.
     ///
     /// @throws AssertionError if there are fewer after 30 s
     public List<ConsumerRecord> awaitRecords(String topic, int count) {

@@ -56,7 +56,7 @@ final class EmbeddedNode implements AutoCloseable {
             delete(folder);
             throw new IllegalStateException("the embedded broker does not start: " + e.getMessage(), e);
         } catch (RuntimeException | Error e) {
-            // Such as a LinkageError, where the program brings another version of a library.
+            // For example, a LinkageError occurs if the application uses another version of a library.
             delete(folder);
             throw e;
         }

@@ -47,7 +47,7 @@ public final class WeirlogExtension
 
     private Optional<EmbeddedBroker> broker = Optional.empty();
 
-    /// For JUnit; others call [#create].
+    /// JUnit calls this constructor. Other callers use [#create].
     public WeirlogExtension() {
         this(Map.of());
     }
@@ -156,8 +156,8 @@ public final class WeirlogExtension
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         if (parameter.getDeclaringExecutable() instanceof Constructor) {
-            // With one instance for the class, this comes before `beforeAll`, and no `afterAll` follows if the
-            // constructor fails. JUnit closes its store in any case, from 5.13 on.
+            // With a per-class test instance, this runs before `beforeAll`, and `afterAll` is skipped if the
+            // constructor fails. JUnit 5.13 and later always close the store.
             begin(context);
             AutoCloseable ending = () -> end(context);
             context.getStore(ExtensionContext.Namespace.create(this)).put(context.getUniqueId(), ending);

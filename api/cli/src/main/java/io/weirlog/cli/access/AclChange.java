@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /// Changes access rules or roles, and asks for confirmation if the caller would lose the right to change them.
 final class AclChange {
-    /// As many as a request may have.
+    /// The broker's limit for one request.
     private static final int RULES_PER_REQUEST = 1_000;
 
     @Option(
@@ -33,7 +33,7 @@ final class AclChange {
         }
     }
 
-    /// @param change takes whether it is forced
+    /// @param change makes the change; its argument is the `force` flag
     void make(Streams streams, Consumer<Boolean> change) throws CommandFailed {
         try {
             change.accept(yes);
@@ -48,7 +48,7 @@ final class AclChange {
         }
     }
 
-    /// One rule a line, for people.
+    /// Formats the rules as text, one per line.
     static String text(List<AccessRule> rules) {
         return String.join(
                 System.lineSeparator(),

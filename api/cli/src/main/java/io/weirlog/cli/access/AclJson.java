@@ -7,7 +7,6 @@ import io.weirlog.client.AccessRule;
 import java.util.List;
 import java.util.Locale;
 
-/// Access rules as JSON.
 final class AclJson {
     private AclJson() {}
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 public final class AclOptions {
     private static final int RULE_PARTS = 3;
 
-    /// What a shell leaves as it is.
+    /// Matches words that need no quotes in a shell.
     private static final Pattern PLAIN = Pattern.compile("[\\w.:/@-]+");
 
     @Spec(Spec.Target.MIXEE)
@@ -78,7 +78,7 @@ public final class AclOptions {
             description = "Only from this address, or from a network such as 10.0.0.0/8.")
     private String host = AccessRule.ANY;
 
-    /// Empty if the options name only roles.
+    /// Returns the user's name, or an empty string if the options name only roles.
     public String principal() {
         if (user.isEmpty() && roles.isEmpty()) {
             throw new ParameterException(command.commandLine(), "Missing required parameter: 'USER', or --role");
@@ -97,13 +97,13 @@ public final class AclOptions {
         }
     }
 
-    /// The rules that the cluster has for that user or role.
+    /// Returns the cluster's rules for the given user or role.
     List<AccessRule> stored(Access access) {
         return roles.isEmpty() ? access.listRules(Optional.of(principal())) : access.listRoleRules(roles.getFirst());
     }
 
-    /// As the cluster writes it, so that a rule is found again: an IPv6 address can be written in many ways. What is no
-    /// address is refused there.
+    /// Normalises an IPv6 address as the cluster does, so that it matches stored rules. An invalid address is left for
+    /// the cluster to reject.
     private String host() {
         if (host.indexOf(':') < 0) {
             return host;
@@ -153,7 +153,7 @@ public final class AclOptions {
         return rule(operation, type, parts[2]);
     }
 
-    /// How a shell is told to name this rule.
+    /// Returns the shell-quoted arguments that name this rule.
     public static String arguments(AccessRule rule) {
         var options = option(rule)
                 + (rule.host().equals(AccessRule.ANY) ? "" : " --host " + rule.host())
@@ -165,7 +165,7 @@ public final class AclOptions {
         if (principal.startsWith("-")) {
             return options + " -- " + quoted(principal);
         }
-        // One `@` alone would name a file of arguments.
+        // A single leading `@` would name an argument file.
         return quoted(principal.startsWith("@") ? "@" + principal : principal) + " " + options;
     }
 
@@ -188,7 +188,7 @@ public final class AclOptions {
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
-    /// As the options take it.
+    /// Returns the constant's spelling on the command line.
     static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -47,7 +47,7 @@ final class AclRemoveCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /// A rule that is not there is most likely another one mistyped.
+    /// Fails if a named rule does not exist, because it is probably mistyped.
     private List<AccessRule> existing(Access access, List<AccessRule> named) throws CommandFailed {
         var missing = new HashSet<>(named);
         options.stored(access).forEach(missing::remove);

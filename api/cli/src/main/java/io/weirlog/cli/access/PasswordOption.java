@@ -24,7 +24,7 @@ final class PasswordOption {
             })
     private Optional<String> file = Optional.empty();
 
-    /// The caller clears it after its use.
+    /// The caller must clear the returned password after use.
     char[] read(Streams streams, String user) throws IOException, CommandFailed {
         if (file.isEmpty()) {
             return ask(user);

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/// The limits of one subject, for people and as JSON.
+/// The limits of one subject, formatted as text or JSON.
 ///
-/// @param used of the capacity limits, as far as it is known
+/// @param used the current usage of each capacity limit, where known
 record QuotaLimits(Map<QuotaKey, Double> rates, Map<CapacityKey, Long> capacity, Map<CapacityKey, Long> used) {
     /// Returns "9.5 MiB/s written, 3 of 100 connections".
     String text() {

@@ -18,8 +18,8 @@ import picocli.CommandLine.ExitCode;
 
 @Command(name = "list", description = "List all quotas, with the use of connections, partitions and stored bytes.")
 final class QuotaListCommand extends ClientCommand {
-    /// @param subject for people
-    /// @param fields name the subject in JSON
+    /// @param subject the subject as text
+    /// @param fields the subject as JSON fields
     private record Row(String subject, JsonObject fields, QuotaLimits limits) {}
 
     @Override

@@ -30,7 +30,7 @@ final class QuotaSubjectOptions {
             description = "The topics with a prefix, such as 'shop-*', whoever creates or writes them.")
     private Optional<String> topics = Optional.empty();
 
-    /// The user whose share the topics are.
+    /// Returns the user who owns the topics' quota.
     Optional<String> owner() {
         return user;
     }
@@ -50,7 +50,8 @@ final class QuotaSubjectOptions {
         return Optional.of(new CapacitySubject.Topics(pattern.substring(0, pattern.length() - 1)));
     }
 
-    /// Returns the same user as the subject of a limit on connections. A client id has none.
+    /// Converts the subject of a rate quota to the subject of a connection limit. Returns empty if it names a client
+    /// id.
     static Optional<CapacitySubject> user(QuotaSubject subject) {
         return subject.user()
                 .filter(_ -> subject.clientId().isEmpty())
@@ -59,7 +60,7 @@ final class QuotaSubjectOptions {
                         .orElseGet(CapacitySubject.DefaultUser::new));
     }
 
-    /// For people: "topics shop-* of user ann".
+    /// Returns text such as "topics shop-* of user ann".
     static String text(CapacitySubject subject, Optional<String> owner) {
         return ErrorLines.oneLine(
                 switch (subject) {
@@ -87,7 +88,7 @@ final class QuotaSubjectOptions {
         return byDefault ? Optional.of(QuotaSubject.Part.DEFAULT) : name.map(QuotaSubject.Part::named);
     }
 
-    /// For people: "user ann, each client id".
+    /// Returns text such as "user ann, each client id".
     static String text(QuotaSubject subject) {
         var user = subject.user()
                 .map(part -> part.name().map(name -> "user " + name).orElse("each user"));

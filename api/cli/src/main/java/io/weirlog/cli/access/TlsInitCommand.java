@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
                     + " and use another CA in production."
         })
 final class TlsInitCommand extends BaseCommand {
-    /// A host name, an IPv4 or an IPv6 address, or a client's name; also the name of a file.
+    /// Matches a host name, an IP address or a client's name. The name is also used as a file name.
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9:*][A-Za-z0-9:._-]{0,252}");
 
     private static final List<String> OWN_MACHINE = List.of("localhost", "127.0.0.1", "::1");
@@ -142,7 +142,7 @@ final class TlsInitCommand extends BaseCommand {
         write(certificate(name), issued.certificatePem(), false);
     }
 
-    /// At one moment, so that whoever watches the file never sees half of it.
+    /// Replaces the file atomically, so that a node that reloads it never reads a partial file.
     private void write(Path file, String text, boolean secret) throws IOException {
         var temporary = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(temporary);

@@ -46,7 +46,7 @@ final class TokenCreateCommand extends ClientCommand {
                     : access.self().createToken(lifetime, description);
         }
         if (!output.json()) {
-            // Beside the token, which scripts take from the output as it is.
+            // The details go to standard error, because scripts read the bare token from standard output.
             streams()
                     .err()
                     .println("token " + token.listing().id() + " of "

@@ -27,7 +27,7 @@ final class UserDeleteCommand extends ClientCommand {
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var access = client.admin().access();
-            // Before: nobody can ask anything any more who has deleted themselves.
+            // Count the rules first: users who delete themselves can make no further requests.
             int rules = access.listRules(Optional.of(name)).size();
             change.make(streams(), force -> access.deleteUser(name, force));
             var left = rules == 0 ? "" : "; access rules that remain for that name: " + rules;

@@ -76,7 +76,7 @@ final class BenchConsumeCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /// From the first record on, so that finding the brokers does not count.
+    /// Measures from the first record, to exclude the time for finding the brokers.
     private Read read(Consumer consumer, Interruption interruption) {
         var read = new Read();
         var endNanos = System.nanoTime() + duration.toNanos();

@@ -44,7 +44,7 @@ public final class BenchEndToEndCommand extends BaseCommand {
     @Mixin
     private final BenchReport report = new BenchReport();
 
-    /// What the consumer has seen of this run.
+    /// The count and latencies of this run's consumed records.
     private static final class Received {
         private final Latencies latencies = new Latencies();
         private long records;
@@ -103,7 +103,7 @@ public final class BenchEndToEndCommand extends BaseCommand {
         return ExitCode.OK;
     }
 
-    /// What is written from then on is read.
+    /// Waits until the consumer has reached the log end, so that it receives all later records.
     private static void awaitEnd(Consumer consumer) throws CommandFailed {
         var deadlineNanos =
                 System.nanoTime() + Duration.ofSeconds(REACH_SECONDS_MAX).toNanos();
@@ -115,7 +115,7 @@ public final class BenchEndToEndCommand extends BaseCommand {
         }
     }
 
-    /// Until all that was acknowledged has come, or nothing comes any more.
+    /// Reads until all acknowledged records have arrived, or records stop arriving.
     ///
     /// @param firstDueNanos complete before the first record of this run is sent
     private Received read(

@@ -66,7 +66,7 @@ final class BenchFlags {
             description = "How long to write before measuring; default ${DEFAULT-VALUE}.")
     private Duration warmUp = Duration.ZERO;
 
-    /// Empty: one has to be made.
+    /// Returns the given topic, or empty if the run needs a temporary one.
     Optional<String> topic() {
         if (topic.isPresent() && (partitions.isPresent() || replicas.isPresent() || !configs.isEmpty())) {
             throw wrong("--partitions, --replicas and --config apply only to a temporary topic: omit them, or omit the"
@@ -76,7 +76,7 @@ final class BenchFlags {
         return topic;
     }
 
-    /// The topic that is made for a run.
+    /// Returns the definition of a run's temporary topic.
     NewTopic temporary(String name) {
         var made =
                 NewTopic.named(name).withPartitions(atLeastOne(partitions.orElse(PARTITIONS_DEFAULT), "--partitions"));
@@ -89,7 +89,7 @@ final class BenchFlags {
         return made;
     }
 
-    /// Empty: as fast as it goes.
+    /// Returns the records per second, or empty for an unlimited rate.
     OptionalInt rate() {
         return rate.isEmpty() ? OptionalInt.empty() : OptionalInt.of(atLeastOne(rate.get(), "--rate"));
     }

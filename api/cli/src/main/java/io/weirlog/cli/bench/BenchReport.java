@@ -26,7 +26,7 @@ final class BenchReport {
     @Option(names = "--plot", paramLabel = "FILE", description = "Also write a plot of latency percentiles, as SVG.")
     private Optional<Path> plot = Optional.empty();
 
-    /// @param micros latencies
+    /// @param micros the latencies in microseconds
     record Result(String topic, BenchSetup setup, long records, long bytes, Duration duration, Histogram micros) {
         private double seconds() {
             return Math.max(1, duration.toNanos()) / 1e9;

@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 
-/// Writes records for a while, each when it is due.
+/// Writes records on a schedule for a given duration.
 final class BenchWriter {
     private static final Duration FLUSH_MAX = Duration.ofMinutes(2);
 
@@ -27,7 +27,7 @@ final class BenchWriter {
         this.interruption = interruption;
     }
 
-    /// What became of the records of one run, and how long each took from the moment at which it was due.
+    /// The outcomes of one run's records, and their latencies from their scheduled send times.
     static final class Result {
         private final SendTally tally = new SendTally();
         private final Latencies latencies = new Latencies();
@@ -42,12 +42,12 @@ final class BenchWriter {
             return latencies;
         }
 
-        /// Records that were handed over.
+        /// Returns the number of records passed to the producer.
         long sent() {
             return sent;
         }
 
-        /// Until the last one was acknowledged.
+        /// Returns the time from the start to the last acknowledgement.
         Duration took() {
             return took;
         }
@@ -59,7 +59,7 @@ final class BenchWriter {
             }
         }
 
-        /// @throws CommandFailed if the client was too slow: the cluster was not asked for what was wanted
+        /// @throws CommandFailed if the client fell more than 5% short of the requested rate
         void requireRate(int recordsPerSecond, Duration duration) throws CommandFailed {
             var wanted = recordsPerSecond * duration.toMillis() / 1_000;
             if (sent < wanted - wanted / 20) {
@@ -69,9 +69,9 @@ final class BenchWriter {
         }
     }
 
-    /// @param records makes the record that is due at a moment
-    /// @param acknowledged told of each acknowledgement, with the moment at which it came
-    /// @param live tells how things stand
+    /// @param records creates a record from its scheduled send time
+    /// @param acknowledged receives each acknowledgement and its arrival time
+    /// @param live shows the progress
     Result write(
             OptionalInt rate,
             Duration duration,

@@ -6,7 +6,7 @@ import org.HdrHistogram.Recorder;
 
 /// Collects latencies from any thread.
 public final class Latencies {
-    /// Longer ones count as this long.
+    /// Longer latencies are clamped to this value.
     private static final long MICROS_MAX = TimeUnit.HOURS.toMicros(1);
 
     private static final int DIGITS = 3;
@@ -14,12 +14,12 @@ public final class Latencies {
     private final Recorder recent = new Recorder(MICROS_MAX, DIGITS);
     private final Histogram total = new Histogram(MICROS_MAX, DIGITS);
 
-    /// A negative latency, as by a clock that was set back, counts as none.
+    /// Records a latency. A negative one, which a clock adjustment can cause, counts as zero.
     public void add(long nanos) {
         recent.recordValue(Math.clamp(TimeUnit.NANOSECONDS.toMicros(nanos), 0, MICROS_MAX));
     }
 
-    /// Latencies in microseconds since the last call. For one thread, as [#total].
+    /// Returns the latencies since the last call, in microseconds. Only one thread may call this method and [#total].
     public Histogram recent() {
         var interval = recent.getIntervalHistogram();
         total.add(interval);

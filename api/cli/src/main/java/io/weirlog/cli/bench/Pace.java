@@ -4,11 +4,10 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Says when the next record is due. With a rate, each record has its moment from the beginning on: one that had to
-/// wait behind slow ones is late, and its latency counts from the moment at which it was due. Without a rate the
-/// next record is always due.
+/// Schedules records. With a rate, all send times are fixed at the start and latency counts from the scheduled time,
+/// which avoids coordinated omission. Without a rate, the next record is always due.
 public final class Pace {
-    /// A thread that sleeps wakes up about so late: shorter waits are spent spinning.
+    /// A sleeping thread wakes up about this much too late, so shorter waits spin.
     private static final long SPIN_NANOS = 60_000;
 
     private final OptionalInt recordsPerSecond;
@@ -20,9 +19,9 @@ public final class Pace {
         this.beganNanos = System.nanoTime();
     }
 
-    /// Waits for the moment of the next record.
+    /// Waits until the next record is due.
     ///
-    /// @return when it was, by `System.nanoTime`
+    /// @return the scheduled time, by `System.nanoTime`
     public long awaitNext() {
         if (recordsPerSecond.isEmpty()) {
             return System.nanoTime();
@@ -38,7 +37,7 @@ public final class Pace {
         return dueNanos;
     }
 
-    /// Whole seconds and the rest, so that nothing overflows and no error adds up.
+    /// Computes whole seconds and the remainder separately, to avoid overflow and accumulated rounding errors.
     static long dueAfterNanos(long record, int recordsPerSecond) {
         return TimeUnit.SECONDS.toNanos(record / recordsPerSecond)
                 + TimeUnit.SECONDS.toNanos(record % recordsPerSecond) / recordsPerSecond;

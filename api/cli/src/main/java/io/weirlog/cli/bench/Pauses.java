@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The times in which a partition acknowledged nothing, though records were written to it all the time.
-/// Thread-safe.
+/// Tracks the gaps between each partition's acknowledgements under continuous writes. Thread-safe.
 public final class Pauses {
     private final long noticedNanosMin;
     private final long[] lastNanos;
@@ -16,7 +15,7 @@ public final class Pauses {
     /// @param beganNanos by the same clock as the acknowledgements
     public record Pause(int partition, long beganNanos, long nanos) {}
 
-    /// @param noticedNanosMin shorter pauses are not told of as they end
+    /// @param noticedNanosMin the shortest pause that [#acknowledged] returns
     public Pauses(int partitions, long beganNanos, long noticedNanosMin) {
         this.noticedNanosMin = noticedNanosMin;
         this.lastNanos = new long[partitions];
@@ -36,7 +35,7 @@ public final class Pauses {
         return pause.nanos() >= noticedNanosMin ? Optional.of(pause) : Optional.empty();
     }
 
-    /// The longest pause of each partition, the longest first. Those that last still count up to now.
+    /// Returns the longest pause of each partition, longest first. An ongoing pause counts up to `nowNanos`.
     public synchronized List<Pause> longest(long nowNanos) {
         for (var partition = 0; partition < lastNanos.length; partition++) {
             var _ = acknowledged(partition, nowNanos);

@@ -5,8 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/// Draws latencies over their percentiles as SVG. Each step to the right stands for a tenth of the records before
-/// it, so that the slowest ones can be seen.
+/// Plots latency by percentile as SVG. The percentile axis is logarithmic, to show the tail.
 public final class PercentilePlot {
     private static final int WIDTH = 720;
     private static final int HEIGHT = 400;
@@ -20,10 +19,10 @@ public final class PercentilePlot {
 
     private PercentilePlot() {}
 
-    /// @param micros latencies
+    /// @param micros the latencies in microseconds
     /// @param title told above the plot
     public static String svg(Histogram micros, String title) {
-        // A step with less than one record in it says nothing.
+        // Omit percentiles for which there are too few records.
         var steps = Math.clamp((int) Math.log10((double) Math.max(1, micros.getTotalCount())), 1, NAMES.length - 1);
         var millisMax = roundedUp(Math.max(1, micros.getMaxValue()) / 1e3);
         var svg = new StringBuilder()
@@ -68,7 +67,7 @@ public final class PercentilePlot {
         return HEIGHT - BOTTOM - millis / millisMax * (HEIGHT - BOTTOM - TOP);
     }
 
-    /// To 1, 2 or 5 times a power of ten.
+    /// Rounds up to 1, 2 or 5 times a power of ten.
     static double roundedUp(double value) {
         var power = Math.pow(10, Math.floor(Math.log10(value)));
         for (var factor : new int[] {1, 2, 5}) {

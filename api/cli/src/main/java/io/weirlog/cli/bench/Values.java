@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.Random;
 
-/// Values of records that compress badly and differ from each other. One may say when its record was due.
+/// Generates random, incompressible record values, optionally stamped with their scheduled send time.
 public final class Values {
-    /// Of a run and a time.
+    /// A stamp holds the run's id and the scheduled send time.
     public static final int STAMP_BYTES = 2 * Long.BYTES;
 
     private static final int KINDS = 256;
@@ -15,7 +15,7 @@ public final class Values {
     private final long run;
     private int next;
 
-    /// @param run tells the records of this run from others in the same topic
+    /// @param run an id that distinguishes the records of this run from others in the same topic
     public Values(int bytes, long run) {
         this.run = run;
         this.values = new byte[KINDS][bytes];
@@ -25,7 +25,7 @@ public final class Values {
         }
     }
 
-    /// Must not be changed.
+    /// Returns a shared array, which the caller must not modify.
     public byte[] next() {
         next = (next + 1) % KINDS;
         return values[next];
@@ -38,7 +38,7 @@ public final class Values {
         return value;
     }
 
-    /// When the record with this value was due; empty if it is not of this run.
+    /// Returns the scheduled send time in a value, or empty if the value is not from this run.
     public OptionalLong dueNanos(byte[] value) {
         if (value.length < STAMP_BYTES) {
             return OptionalLong.empty();

@@ -49,7 +49,7 @@ final class BrokerEvacuateCommand extends ClientCommand {
             }
             var plan = client.reassignments().planEvacuation(broker);
             if (plan.isEmpty()) {
-                // What an earlier call has started.
+                // Attach to any moves that an earlier call started.
                 var leaving = leaving(client, broker);
                 return leaving.isEmpty() ? moves.run(plan) : moves.attach(leaving::contains);
             }

@@ -19,7 +19,7 @@ final class BrokerOutput {
         return table.toString();
     }
 
-    /// @param versions that they run, as far as they are known
+    /// @param versions the brokers' software versions, where known
     static String table(List<BrokerDescription> brokers, Set<BrokerId> cordoned, Map<BrokerId, String> versions) {
         var table = new TextTable("BROKER", "ADDRESS", "RACK", "STATE", "LEADS", "REPLICAS", "VERSION");
         brokers.forEach(broker -> {

@@ -28,7 +28,7 @@ final class DiskWait {
 
     @FunctionalInterface
     interface Remainder {
-        /// Describes what is left to do; empty if nothing is.
+        /// Describes the remaining work, or returns empty if there is none.
         Optional<String> of(List<DiskDescription> disks) throws CommandFailed;
     }
 
@@ -38,7 +38,7 @@ final class DiskWait {
                 .toList();
     }
 
-    /// Outlasts a restart of the broker, as long as another one answers.
+    /// Waits until no work remains. The wait survives a restart of the broker, as long as another broker answers.
     ///
     /// @return false with `--no-wait`
     boolean until(Streams streams, WeirlogClient client, BrokerId broker, Remainder remainder) throws CommandFailed {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class ExplanationOutput {
     private ExplanationOutput() {}
 
-    /// @param now to tell how long something has been so
+    /// @param now the current time, for the age of each finding
     static String text(Explanation explanation, Instant now) {
         var lines = new ArrayList<String>();
         lines.add(ErrorLines.oneLine(explanation.summary()));
@@ -52,7 +52,8 @@ final class ExplanationOutput {
         return lines;
     }
 
-    /// The remedy is that of the cause. A consequence adds only its last resort, for a cause that cannot be repaired.
+    /// Formats a consequence without its remedy, which its cause already shows. Only last-resort commands are added, in
+    /// case the cause cannot be repaired.
     private static List<String> consequence(Finding finding) {
         var lines = new ArrayList<>(List.of("  effect: " + ErrorLines.oneLine(finding.what())));
         finding.commands().stream()

@@ -130,7 +130,7 @@ public final class RecoveryCommand {
                                 ("the recovery cannot end yet. " + text.next() + "\n" + text.archive()).strip());
                     }
                     confirmation.require(streams(), text.findings() + "\n\nEnd the recovery?", "changed");
-                    // The metadata can go back again while the question waits.
+                    // The metadata can be rolled back again while the prompt waits for an answer.
                     if (!client.recoveries().describe().cause().equals(recovery.cause())) {
                         throw new CommandFailed("the recovery has changed meanwhile: see weirlog recovery status");
                     }

@@ -5,7 +5,7 @@ import io.weirlog.cli.support.Json;
 import io.weirlog.client.RecoveryDescription;
 import java.util.Locale;
 
-/// Describes a recovery for programs.
+/// Formats a recovery as JSON.
 final class RecoveryJson {
     private RecoveryJson() {}
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Describes a recovery and its next step for people.
+/// Formats a recovery and its next step as text.
 record RecoveryText(RecoveryDescription recovery) {
     private static final int SHOWN_MAX = 20;
 
@@ -22,7 +22,7 @@ record RecoveryText(RecoveryDescription recovery) {
         }
     }
 
-    /// Partitions can stay stopped after the end.
+    /// Partitions can stay stopped after the recovery has ended.
     boolean needsOperator() {
         return recovery.open() || recovery.stoppedCount() > 0;
     }

@@ -15,12 +15,13 @@ import java.util.OptionalInt;
 /// @param possible what an upgrade would do now
 /// @param newer the levels above that of the cluster, the next one first
 record UpgradePlan(FeatureUpgrade possible, List<FeatureLevel> newer, List<NodeDescription> nodes) {
-    /// @param wanted empty: the highest level that all nodes support
+    /// @param wanted the target level, or empty for the highest that all nodes support
     static UpgradePlan of(Admin admin, OptionalInt wanted) {
         return new UpgradePlan(admin.upgradeCluster(wanted, true), admin.newerFeatureLevels(), admin.describeNodes());
     }
 
-    /// The nodes, what the upgrade changes, and which of them hold it up; empty if no node knows a newer level.
+    /// Lists the nodes, the upgrade's changes and the nodes that block it. Returns an empty string if no node supports
+    /// a newer level.
     String text() {
         int next = possible.before() + 1;
         if (nodes.stream().noneMatch(node -> node.featureLevelMax() >= next)) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// What the kit asks of each broker by itself. A client of the cluster would ask any of them.
+/// Sends requests to each broker individually. An ordinary client would pick any broker.
 final class BrokerCalls implements AutoCloseable {
     private static final Duration CALL = Duration.ofSeconds(20);
     private static final Duration KNOWN = Duration.ofSeconds(20);
@@ -33,7 +33,7 @@ final class BrokerCalls implements AutoCloseable {
                 .createTopic(request);
     }
 
-    /// Returns when every broker knows the topic and its leaders: before, it may rightly say that there is no such
+    /// Waits until every broker knows the topic and its leaders. Until then, a broker may correctly report an unknown
     /// topic.
     void awaitTopic(String topic, int partitions) {
         var until = System.nanoTime() + KNOWN.toNanos();

@@ -2,23 +2,23 @@ package io.weirlog.cli.conformance;
 
 import java.util.List;
 
-/// The cluster that clients are tried on.
+/// The cluster against which clients are tested.
 public interface ClusterUnderTest {
-    /// Where clients reach its brokers; broker 1 first.
+    /// Returns the brokers' client addresses, starting with broker 1.
     List<String> addresses();
 
-    /// Whether its nodes may be stopped.
+    /// Returns whether scenarios may stop nodes.
     boolean canBeDisturbed();
 
-    /// kill -9.
+    /// Kills the broker with SIGKILL.
     void kill(int broker) throws InterruptedException;
 
-    /// SIGTERM; returns when the process has ended.
+    /// Sends SIGTERM, and waits until the process has ended.
     void stop(int broker) throws InterruptedException;
 
-    /// Returns when it serves.
+    /// Starts the broker, and waits until it serves clients.
     void start(int broker) throws InterruptedException;
 
-    /// Starts what a scenario has left stopped.
+    /// Restarts the brokers that a scenario left stopped.
     void restore() throws InterruptedException;
 }

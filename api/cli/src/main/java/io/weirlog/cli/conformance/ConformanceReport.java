@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class ConformanceReport {
     private ConformanceReport() {}
 
-    /// A table of clients and scenarios, then what failed and why, then a line for each client.
+    /// Returns a table of clients and scenarios, followed by the failures and a summary line for each client.
     static String text(List<Scenario> scenarios, Map<String, Map<String, ScenarioResult>> outcomes) {
         var headings =
                 Stream.concat(Stream.of("SCENARIO"), outcomes.keySet().stream()).toArray(String[]::new);

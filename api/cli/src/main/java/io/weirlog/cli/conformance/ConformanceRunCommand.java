@@ -138,7 +138,7 @@ final class ConformanceRunCommand extends OutputCommand {
         return json;
     }
 
-    /// One that is not ours to stop.
+    /// A cluster that the user supplied, whose nodes must not be stopped.
     private record GivenCluster(List<String> addresses) implements ClusterUnderTest {
         @Override
         public boolean canBeDisturbed() {

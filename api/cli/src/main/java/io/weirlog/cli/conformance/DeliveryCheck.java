@@ -17,7 +17,7 @@ import java.util.TreeMap;
 final class DeliveryCheck {
     private static final String FENCED = "FENCED_MEMBER";
 
-    /// Next offset by partition, empty before the first record; by consumer.
+    /// The next expected offset by consumer and partition. It is empty before the first record.
     private final Map<String, Map<Integer, Optional<Long>>> owned = new TreeMap<>();
     private final Map<String, String> groups = new HashMap<>();
     private final List<JsonElement> values = new ArrayList<>();
@@ -31,7 +31,7 @@ final class DeliveryCheck {
         owned.remove(consumer);
     }
 
-    /// After a seek the next offset is another one.
+    /// Forgets a consumer's expected offsets after a seek.
     void moved(String consumer) {
         partitionsOf(consumer).replaceAll((partition, next) -> Optional.empty());
     }
@@ -40,15 +40,15 @@ final class DeliveryCheck {
         return partitionsOf(consumer).size();
     }
 
-    /// All values that came, in this order.
+    /// Returns all received values in arrival order.
     List<JsonElement> values() {
         return values;
     }
 
-    /// Takes in an answer of consume_next: `assigned`, then `records`, then `revoked`. Who is fenced has nothing
-    /// any more.
+    /// Processes an answer to `consume_next` in the order `assigned`, `records`, `revoked`. A fenced consumer loses all
+    /// its partitions.
     ///
-    /// @return how many records there were
+    /// @return the number of records
     int took(String consumer, JsonObject answer) throws StepFailed {
         for (var partition : array(answer, "assigned")) {
             assigned(consumer, partition.getAsInt());
@@ -68,7 +68,7 @@ final class DeliveryCheck {
         return records.size();
     }
 
-    /// Whether somebody else has the consumer's partitions, who has not waited for it to give them back.
+    /// Returns whether the consumer was fenced, which reassigns its partitions without a revocation.
     private static boolean isFenced(JsonObject answer) {
         return answer.get("error") instanceof JsonObject error && new JsonPrimitive(FENCED).equals(error.get("reason"));
     }

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The process of a driver: it is given one command at a time, a line of JSON, and answers each by a line. Not
-/// thread-safe. Once it has broken the protocol it is killed, and every further command fails.
+/// A driver's process. It receives one command at a time as a line of JSON, and answers with one line. After a protocol
+/// violation it is killed, and all further commands fail. Not thread-safe.
 final class Driver implements AutoCloseable {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
@@ -46,7 +46,7 @@ final class Driver implements AutoCloseable {
         Thread.ofVirtual().name("driver-complaints").start(this::readComplaints);
     }
 
-    /// @param command for the shell
+    /// @param command a shell command
     static Driver start(String command) throws DriverBroken {
         try {
             return new Driver(new ProcessBuilder("sh", "-c", command).start());
@@ -55,9 +55,9 @@ final class Driver implements AutoCloseable {
         }
     }
 
-    /// The driver's answer: an object that may have an `error`.
+    /// Sends a command and returns the answer, which may contain an `error`.
     ///
-    /// @throws DriverBroken if no answer comes in time, or another one than it should be; the driver is dead then
+    /// @throws DriverBroken if the answer is late or invalid; the driver is then killed
     JsonObject ask(String command, JsonObject arguments, Duration deadline) throws DriverBroken, UnsupportedByDriver {
         var request = new JsonObject();
         request.addProperty("id", ++id);
@@ -84,7 +84,7 @@ final class Driver implements AutoCloseable {
 
     private JsonObject exchange(String request, String command, Duration deadline) throws DriverBroken {
         var until = System.nanoTime() + deadline.toNanos();
-        // Written apart: a driver that does not read would hold up the kit.
+        // Write on another thread, because a driver that does not read would block this one.
         var written = new CompletableFuture<Void>();
         Thread.ofVirtual().name("driver-commands").start(() -> write(request, written));
         try {
@@ -134,7 +134,7 @@ final class Driver implements AutoCloseable {
         return Expectation.brief(new JsonPrimitive(line));
     }
 
-    /// What it said last on standard error.
+    /// Returns the driver's exit code and its last lines on standard error.
     private String why() {
         var _ = process.onExit().completeOnTimeout(process, 1, TimeUnit.SECONDS).join();
         var code = process.isAlive() ? "" : ", exit code " + process.exitValue();
@@ -157,7 +157,7 @@ final class Driver implements AutoCloseable {
         }
     }
 
-    /// Empty lines are passed over. Empty: there is no more.
+    /// Returns the next non-blank line. Returns empty at the end of the stream, or if the line is too long.
     private Optional<String> readLine(Reader in) throws IOException {
         var line = new StringBuilder();
         for (int next = in.read(); next >= 0; next = in.read()) {
@@ -185,11 +185,11 @@ final class Driver implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            // It was killed.
+            // The driver was killed.
         }
     }
 
-    /// Kills it, and what it has started.
+    /// Kills the driver and its descendants.
     @Override
     public void close() {
         var children = process.descendants().toList();

@@ -1,6 +1,6 @@
 package io.weirlog.cli.conformance;
 
-/// A driver hangs, talks rubbish or has ended: it cannot be used any more.
+/// A driver hung, violated the protocol or exited, and can no longer be used.
 final class DriverBroken extends Exception {
     private static final long serialVersionUID = 1;
 

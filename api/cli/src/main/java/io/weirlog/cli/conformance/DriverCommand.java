@@ -1,7 +1,7 @@
 package io.weirlog.cli.conformance;
 
-/// How a driver is started.
+/// The command that starts a driver.
 ///
-/// @param name heads its column
-/// @param command for the shell
+/// @param name the heading of the driver's column in the report
+/// @param command a shell command
 public record DriverCommand(String name, String command) {}

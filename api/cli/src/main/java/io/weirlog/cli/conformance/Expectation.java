@@ -7,8 +7,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.util.Optional;
 
-/// Compares an answer with what a scenario expects of it. An object must have what is expected and may have more; an
-/// array must have as many items. `null` stands for null and for absent. Besides:
+/// Compares an answer with a scenario's expectation. An object may have extra fields, but an array must have the
+/// expected length. `null` also matches an absent field. These matchers are supported:
 ///
 /// ```
 /// {"$any": true}           anything but null
@@ -20,7 +20,7 @@ final class Expectation {
 
     private Expectation() {}
 
-    /// What differs first; empty: nothing.
+    /// Describes the first difference, or returns empty if the values match.
     static Optional<String> mismatch(JsonElement expected, JsonElement actual) {
         return mismatch(expected, actual, "");
     }

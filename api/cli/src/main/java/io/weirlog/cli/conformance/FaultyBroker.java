@@ -30,17 +30,16 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A broker as clients see it that passes every call on to a real one, and can have faults that a real one shows too
-/// seldom to be tried with. Where the real one is named by its address, it puts its own: so clients that go to leaders
-/// directly stay with it.
+/// A proxy in front of a real broker, which injects faults that are too rare to test otherwise. It replaces the real
+/// broker's address in responses with its own, so clients that connect directly to leaders keep using it.
 final class FaultyBroker implements AutoCloseable {
     enum Fault {
         NONE,
-        /// The next answer to an append is lost, after it was done: the call breaks off.
+        /// The next append succeeds, but the call is aborted before its response.
         LOSE_ANSWER,
-        /// No answer to an append comes through any more, however long one waits.
+        /// All responses to appends are withheld indefinitely.
         HOLD_ANSWERS,
-        /// Every message has fields that no client knows, and streams have messages of a kind that none knows.
+        /// Every message gets unknown fields, and streams get messages of an unknown kind.
         NEWER
     }
 
@@ -111,7 +110,7 @@ final class FaultyBroker implements AutoCloseable {
         });
     }
 
-    /// From the client to the broker.
+    /// Forwards requests from the client to the broker.
     private static final class Requests extends ServerCall.Listener<Message> {
         private final ClientCall<Message, Message> call;
 
@@ -135,7 +134,7 @@ final class FaultyBroker implements AutoCloseable {
         }
     }
 
-    /// From the broker to the client.
+    /// Forwards responses from the broker to the client.
     private final class Answers extends ClientCall.Listener<Message> {
         private final ServerCall<Message, Message> client;
         private boolean closed;
@@ -198,7 +197,7 @@ final class FaultyBroker implements AutoCloseable {
                 .build();
     }
 
-    /// The message with this broker's address, and if it is to be newer with an unknown field in all parts of it.
+    /// Substitutes the proxy's address in a message. With `newer`, also adds an unknown field at every nesting level.
     private Message changed(Message message, boolean newer) {
         var builder = message.toBuilder();
         for (var entry : message.getAllFields().entrySet()) {

@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/// The driver of the Java client. Its client numbers records by itself, in batches that it makes of what its users send
-/// one by one: so none of them has a sequence, or an offset that it is meant for, that its user could name.
+/// The driver of the Java client. That client builds batches and assigns sequences itself, so a command cannot specify
+/// a sequence or an expected offset.
 public final class JavaDriver {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().serializeNulls().create();

@@ -20,14 +20,14 @@ class JavaDriverConsumer {
     private static final long OPENING_SECONDS = 10;
 
     private final Consumer consumer;
-    /// What polls have returned and no answer has had room for.
+    /// Polled records that did not fit into an answer yet.
     private final Deque<ConsumerRecord> buffered = new ArrayDeque<>();
 
     JavaDriverConsumer(Consumer consumer) {
         this.consumer = consumer;
     }
 
-    /// Returns when the consumer knows where it begins, or belongs to its group, if that can be.
+    /// Opens a consumer, and waits a bounded time for it to resolve its start position or join its group.
     static JavaDriverConsumer open(WeirlogClient client, JsonObject command) throws UnsupportedByDriver {
         if (command.has("group")) {
             return JavaDriverMember.join(client, command);
@@ -88,7 +88,7 @@ class JavaDriverConsumer {
         answer.add("records", records);
     }
 
-    /// An answer has this record.
+    /// Called for each record that is added to an answer.
     void given(ConsumerRecord record) {}
 
     void commit() throws UnsupportedByDriver {

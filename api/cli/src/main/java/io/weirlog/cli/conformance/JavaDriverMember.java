@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A consumer of the Java driver in a group. It commits when it is told to, and what it was given then.
+/// A group consumer of the Java driver. It commits only on command, and only the records returned in its answers.
 final class JavaDriverMember extends JavaDriverConsumer {
     private final GroupConsumer consumer;
     private final Changes changes;
@@ -59,7 +59,7 @@ final class JavaDriverMember extends JavaDriverConsumer {
                 poll(wait(command));
             }
         } finally {
-            // Whoever fails may have lost partitions.
+            // A failed poll may also have lost partitions.
             boolean anyRevoked = changes.tell(answer);
             give(anyRevoked ? 0 : max(command), answer);
         }
@@ -81,20 +81,20 @@ final class JavaDriverMember extends JavaDriverConsumer {
         super.seek(partition, position);
     }
 
-    /// What is to be told of partitions. All that a poll tells came before the records that it returns. In an answer
-    /// what was revoked comes after the records: so these, and what was assigned later, are for the next answer.
+    /// The assignment changes to report. A poll's callbacks precede its records, but in an answer the revocations
+    /// follow the records. So records and assignments after a revocation wait for the next answer.
     private static final class Changes implements RebalanceListener {
         private final Set<Integer> assigned = new TreeSet<>();
         private final Set<Integer> revoked = new TreeSet<>();
         private final Set<Integer> assignedLater = new TreeSet<>();
-        /// Where the group is to go on, of the partitions that it has.
+        /// The position to commit for each owned partition.
         private final Map<PartitionRef, GroupPosition> given = new HashMap<>();
 
         boolean isEmpty() {
             return assigned.isEmpty() && revoked.isEmpty();
         }
 
-        /// @return whether something was revoked
+        /// Moves the pending changes into the answer, and returns whether a partition was revoked.
         boolean tell(JsonObject answer) {
             answer.add("assigned", array(assigned));
             answer.add("revoked", array(revoked));

@@ -11,7 +11,7 @@ import java.util.Optional;
 final class Multisets {
     private Multisets() {}
 
-    /// The first value that is there too often or not often enough; empty: none.
+    /// Describes the first value that occurs too often or too rarely, or returns empty if there is none.
     static Optional<String> difference(JsonArray expected, JsonArray came) {
         Map<JsonElement, Integer> missing = new LinkedHashMap<>();
         expected.forEach(value -> missing.merge(value, 1, Integer::sum));
@@ -23,7 +23,7 @@ final class Multisets {
                         Expectation.brief(entry.getKey()) + (entry.getValue() > 0 ? " is missing" : " came too often"));
     }
 
-    /// Each value once.
+    /// Returns the distinct values.
     static JsonArray once(JsonArray values) {
         var once = new LinkedHashSet<JsonElement>();
         values.forEach(once::add);

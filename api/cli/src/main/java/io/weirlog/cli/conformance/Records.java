@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Records in the form in which drivers give and take them: bytes as text in which each character is one byte, times in
-/// milliseconds since 1970, headers as pairs.
+/// Converts records to and from the drivers' format: bytes as text with one character per byte, timestamps in epoch
+/// milliseconds, and headers as pairs.
 final class Records {
     private static final long READ_SECONDS = 20;
 
@@ -76,7 +76,7 @@ final class Records {
         return bytes == null ? JsonNull.INSTANCE : new JsonPrimitive(new String(bytes, ISO_8859_1));
     }
 
-    /// The values of records, or of what stands for them already.
+    /// Returns the `value` field of each record.
     static JsonArray values(JsonArray records) {
         var values = new JsonArray();
         records.forEach(record -> values.add(record.getAsJsonObject().get("value")));

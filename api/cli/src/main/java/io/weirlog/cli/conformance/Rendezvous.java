@@ -4,8 +4,8 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Where plays of one scenario by several drivers wait for each other, so that a node is killed once for all of them.
-/// Who has failed leaves, and the others go on.
+/// A barrier for the drivers that run one scenario, so that a node is killed once for all of them. A failed driver
+/// leaves the barrier, and the others continue.
 final class Rendezvous {
     private static final long WAIT_SECONDS = 60;
 
@@ -22,7 +22,7 @@ final class Rendezvous {
         phaser = new Phaser(parties);
     }
 
-    /// Runs the action once for all who have arrived, and returns when it is done.
+    /// Waits for all drivers, runs the action once, and returns when it is done.
     void meet(Action action) throws InterruptedException, StepFailed {
         int meeting = phaser.arrive();
         await(meeting);

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One thing that every client has to get right, as its file in api/conformance/scenarios tells it.
+/// A behaviour required of every client, as defined by a file in api/conformance/scenarios.
 ///
-/// @param about in a line, what is right
-/// @param topic made before the first step
+/// @param about a one-line description of the behaviour
+/// @param topic the topic to create before the first step
 /// @param needs a feature that the driver must announce; older drivers may not survive its commands
-/// @param disturbs whether nodes are stopped: such a scenario is played after the others, by all drivers together
+/// @param disturbs whether nodes are stopped: such a scenario runs after the others, with all drivers together
 public record Scenario(
         String name,
         String about,
@@ -21,7 +21,7 @@ public record Scenario(
         steps = List.copyOf(steps);
     }
 
-    /// @param leader of all partitions; absent: any
+    /// @param leader the leader of all partitions, or empty for any broker
     record TopicPlan(int partitions, Optional<Integer> leader, Map<String, String> configs) {
         TopicPlan {
             configs = Map.copyOf(configs);

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// The topic, the group and the variables of one scenario run.
 final class ScenarioContext implements AutoCloseable {
-    /// Nothing listens there: it is kept for that.
+    /// A reserved port on which nothing listens.
     private static final String NOBODY = "127.0.0.1:1";
 
     private final ClusterUnderTest cluster;
@@ -58,7 +58,7 @@ final class ScenarioContext implements AutoCloseable {
     }
 
     /// ```
-    /// $topic, $group   names of this play's own
+    /// $topic, $group   names unique to this run
     /// $all             the addresses of all brokers
     /// $leader, $other  the address of partition 0's leader; of another broker, where there is one
     /// $faulty          the address of the broker that can have faults, in front of partition 0's leader
@@ -103,7 +103,7 @@ final class ScenarioContext implements AutoCloseable {
                 .address();
     }
 
-    /// Whether another broker than this one leads each partition.
+    /// Returns whether every partition has a leader other than `broker`.
     boolean isLedWithout(int broker) {
         try {
             return client.admin().describeTopic(topic).partitions().stream()
@@ -156,7 +156,7 @@ final class ScenarioContext implements AutoCloseable {
         try {
             client.admin().deleteTopic(topic);
         } catch (WeirlogException e) {
-            // There was none, or the cluster is gone: the next play has another topic.
+            // The topic did not exist, or the cluster is down. The next run uses another topic anyway.
         }
     }
 }

@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reads a scenario: an object with `about`, perhaps `topic`, `needs` and `disturbs`, and `steps`. A step is known by
-/// its first key. What is not known is refused: a scenario whose check is misspelt would pass everybody.
+/// Parses a scenario: an object with `about`, `steps`, and optionally `topic`, `needs` and `disturbs`. A step's first
+/// key gives its kind. Unknown keys are rejected, because a misspelt check would let every client pass.
 final class ScenarioFile {
     private static final Duration POLL_WITHIN = Duration.ofSeconds(15);
 
     private ScenarioFile() {}
 
-    /// @throws IllegalArgumentException if it is none
+    /// @throws IllegalArgumentException if the text is not a valid scenario
     static Scenario parse(String name, String text) {
         try {
             var root = JsonParser.parseString(text).getAsJsonObject();
@@ -47,7 +47,7 @@ final class ScenarioFile {
     private static Scenario.TopicPlan topic(JsonObject topic) {
         onlyKeys(topic, Set.of("partitions", "leader", "configs"));
         var configs = new LinkedHashMap<String, String>();
-        // Scenarios have times of long ago.
+        // Scenarios use old timestamps, whose records retention would delete.
         configs.put("retention.ms", "-1");
         optional(topic, "configs")
                 .ifPresent(given -> given.getAsJsonObject()

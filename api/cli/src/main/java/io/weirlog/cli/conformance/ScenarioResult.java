@@ -7,13 +7,12 @@ public sealed interface ScenarioResult {
     /// @param why which step, and what was wrong
     record Failed(String why) implements ScenarioResult {}
 
-    /// The driver says that its client does not offer that.
+    /// The driver reported that its client lacks a required feature.
     record Unsupported(String why) implements ScenarioResult {}
 
-    /// It was not played.
     record Skipped(String why) implements ScenarioResult {}
 
-    /// In a table.
+    /// Returns the label for the report's table.
     default String word() {
         return switch (this) {
             case Passed _ -> "ok";

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// One scenario with one driver.
+/// Runs one scenario with one driver.
 final class ScenarioRun {
     private static final int ROUNDS_AFTERWARDS = 3;
     private static final long POLL_MILLIS = 200;
@@ -98,7 +98,7 @@ final class ScenarioRun {
         }
     }
 
-    /// What is not as it should be in an answer.
+    /// Describes how an answer differs from the step's expectation, or returns empty if it matches.
     private Optional<String> wrong(Step.Ask ask, JsonObject answer) {
         var error = Optional.ofNullable(answer.get("error")).orElse(JsonNull.INSTANCE);
         if (ask.fails().isPresent()) {

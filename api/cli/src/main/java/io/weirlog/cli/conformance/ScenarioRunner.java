@@ -27,7 +27,7 @@ public final class ScenarioRunner {
         this.commandDeadline = commandDeadline;
     }
 
-    /// Told of every outcome as soon as it is known, by the threads of the drivers.
+    /// Receives each outcome immediately, on the driver's thread.
     @FunctionalInterface
     public interface Watcher {
         void played(String driver, Scenario scenario, ScenarioResult outcome, Duration took);
@@ -74,7 +74,7 @@ public final class ScenarioRunner {
         }
     }
 
-    /// A driver, started anew when it has broken. One thread at a time.
+    /// Holds a driver, and restarts it when it breaks. Not thread-safe.
     private final class Seat {
         private final DriverCommand command;
         private final WeirlogClient client;

@@ -7,14 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Where scenarios come from.
+/// Loads scenarios from the class path or a directory.
 public final class Scenarios {
     private static final String INDEX = "index";
     private static final String ENDING = ".json";
 
     private Scenarios() {}
 
-    /// Those of the kit, in the order of their index.
+    /// Returns the built-in scenarios in the order of their index.
     public static List<Scenario> ofTheKit() {
         return resource(INDEX)
                 .lines()
@@ -22,9 +22,9 @@ public final class Scenarios {
                 .toList();
     }
 
-    /// Those of a folder, by name.
+    /// Returns a directory's scenarios, sorted by name.
     ///
-    /// @throws IllegalArgumentException if one is none
+    /// @throws IllegalArgumentException if a file is not a valid scenario
     public static List<Scenario> in(Path folder) throws IOException {
         try (var files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(ENDING))

@@ -22,10 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/// A cluster of three nodes on this machine, as `weirlog dev --nodes 3` has it, but each a process of its own: so that
-/// one can be killed.
+/// A local cluster like that of `weirlog dev --nodes 3`, but with one process per node, so that a node can be killed.
 final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
-    /// Given by name, because `Main` depends on this package.
+    /// The class is named in a string, because `Main` depends on this package.
     private static final String MAIN_CLASS = "io.weirlog.cli.Main";
 
     private static final int NODES = 3;
@@ -40,7 +39,7 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
         this.cluster = cluster;
     }
 
-    /// Returns when all serve.
+    /// Starts the nodes, and waits until all are ready.
     static ServerProcesses start(Path folder) throws CommandFailed, InterruptedException {
         try {
             var processes = new ServerProcesses(DevCluster.open(folder, NODES, 0));
@@ -80,7 +79,7 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
                 "controller.quorum=" + cluster.quorum());
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
-        // As this process, with its cache for fast starts, but with room for a node.
+        // Reuse this JVM's options, including its start-up cache, but with enough heap for a node.
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of("-cp", classPath(), MAIN_CLASS, "server"));
@@ -88,7 +87,7 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .directory(cluster.folder().toFile());
-        // What the user has set is meant for nodes of their own.
+        // The user's environment variables are not meant for these nodes.
         builder.environment().keySet().removeIf(name -> name.startsWith("WEIRLOG_"));
         var process = builder.start();
         running.put(broker, process);
@@ -97,7 +96,7 @@ final class ServerProcesses implements ClusterUnderTest, AutoCloseable {
         return ready;
     }
 
-    /// That of this process, for another folder.
+    /// Returns this process's class path with absolute entries, because the nodes run in another directory.
     private static String classPath() {
         return Arrays.stream(System.getProperty("java.class.path", "").split(File.pathSeparator, -1))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())

@@ -8,16 +8,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// What happens next in a scenario. Where there is JSON, it still has its variables; see [Template].
+/// One step of a scenario. Its JSON still contains variables; see [Template].
 sealed interface Step {
-    /// For people who read in a table what failed.
+    /// Returns the step's name for failure reports.
     String title();
 
-    /// The driver is given a command.
+    /// Sends a command to the driver.
     ///
     /// @param expect what its answer must contain
     /// @param fails what its error must contain; absent: it must succeed
-    /// @param within for how long the command is given again until its answer is as it should be
+    /// @param within how long to repeat the command until its answer matches
     record Ask(
             String command,
             JsonObject arguments,
@@ -31,11 +31,11 @@ sealed interface Step {
         }
     }
 
-    /// Consumers are asked in turn for what comes next until enough has come.
+    /// Polls consumers in turn until enough records have arrived.
     ///
-    /// @param records how many have to come in this step, all consumers together; absent: as many as are expected
-    /// @param owned how many partitions each consumer has to have in the end
-    /// @param commits whether a consumer commits what it was given before it asks for more
+    /// @param records the total number of records to receive, or empty for the number in `expect`
+    /// @param owned the number of partitions that each consumer must own at the end
+    /// @param commits whether a consumer commits its records before it polls again
     record Poll(
             List<String> consumers,
             Optional<Integer> records,
@@ -50,7 +50,7 @@ sealed interface Step {
         }
     }
 
-    /// Something happens to the cluster, and is over when the step is.
+    /// Kills, stops or starts a broker, and waits until the change is complete.
     record Disturb(Disturbance what, int broker) implements Step {
         @Override
         public String title() {
@@ -58,7 +58,7 @@ sealed interface Step {
         }
     }
 
-    /// A command is given again and again while something happens to the cluster, and a few times more.
+    /// Repeats a command during a disturbance, and a few times afterwards.
     record Meanwhile(Ask repeated, Disturb disturb) implements Step {
         @Override
         public String title() {
@@ -66,7 +66,7 @@ sealed interface Step {
         }
     }
 
-    /// From now on the broker behind `$proxy` has this fault.
+    /// Sets the fault that the proxy at `$faulty` injects from now on.
     record SetFault(FaultyBroker.Fault fault) implements Step {
         @Override
         public String title() {
@@ -74,7 +74,7 @@ sealed interface Step {
         }
     }
 
-    /// The kit writes records by itself, so that what reads is judged alone.
+    /// The kit writes the records itself, to test the client's consumer in isolation.
     record Write(int partition, JsonElement records) implements Step {
         @Override
         public String title() {
@@ -90,7 +90,7 @@ sealed interface Step {
         }
     }
 
-    /// The kit reads partition 0 by itself, so that what writes is judged alone.
+    /// The kit reads partition 0 itself, to test the client's producer in isolation.
     record Log(JsonElement records) implements Step {
         @Override
         public String title() {
@@ -104,20 +104,20 @@ sealed interface Step {
     record Values(JsonElement expected, Order order) {}
 
     enum Order {
-        /// As they are listed.
+        /// The values must arrive in the listed order.
         EXACT,
-        /// Each as often as it is listed.
+        /// Each value must arrive as often as it is listed, in any order.
         ANY,
-        /// Each at least once, and no others.
+        /// Each value must arrive at least once, and no other value may arrive.
         REPEATS
     }
 
     enum Disturbance {
-        /// kill -9; over when other brokers lead what it led.
+        /// Sends SIGKILL. The step ends when other brokers lead the broker's partitions.
         KILL("kill"),
-        /// SIGTERM, which drains; over when the process has ended.
+        /// Sends SIGTERM, which drains the broker. The step ends when the process has exited.
         STOP("stop"),
-        /// Over when the broker serves, and all that it keeps is in sync again.
+        /// The step ends when the broker serves clients and all its replicas are in sync.
         START("start");
 
         private final String text;

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.util.function.Function;
 
-/// Makes plain JSON of a scenario's:
+/// Expands the variables and generators in a scenario's JSON:
 ///
 /// ```
 /// "$topic"                                   what the variable stands for

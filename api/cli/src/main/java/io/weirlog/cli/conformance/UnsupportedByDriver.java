@@ -1,6 +1,6 @@
 package io.weirlog.cli.conformance;
 
-/// A driver says that its client does not offer that.
+/// A driver reported that its client does not support a command.
 final class UnsupportedByDriver extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -37,7 +37,7 @@ final class GroupListCommand extends ClientCommand {
     private record Row(GroupListing group, OptionalLong lag, Optional<Duration> age) {
         /// @param partitions empty if the group could not be described
         static Row of(GroupListing group, List<GroupDescription.Partition> partitions) {
-            // A sum of only some partitions would look better than the truth.
+            // A partial sum would understate the lag.
             if (partitions.stream().anyMatch(one -> one.lagRecords().isEmpty())) {
                 return new Row(group, OptionalLong.empty(), Optional.empty());
             }

@@ -60,7 +60,7 @@ final class GroupOutput {
         return table;
     }
 
-    /// In whole seconds, or milliseconds where that would be none.
+    /// Formats whole seconds, or milliseconds for an age below one second.
     static String age(Duration age) {
         return age.isZero() || age.toSeconds() > 0 ? age.toSeconds() + "s" : age.toMillis() + "ms";
     }

@@ -53,7 +53,7 @@ final class GroupSeekCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Only show the new offsets.")
     private boolean dryRun;
 
-    /// One of the three.
+    /// These options are mutually exclusive.
     private static final class Destination {
         @Option(
                 names = "--to",
@@ -103,7 +103,7 @@ final class GroupSeekCommand extends ClientCommand {
                         ? new CommandFailed("nothing was set: no partition's offset can be changed")
                         : Confirmation.declined("set");
             }
-            // What was shown is what is set, whatever is written or grows old meanwhile.
+            // Set exactly the offsets that were shown, even if records have arrived or aged since.
             return Math.max(complain(plan), tell(groups.seek(name, shown)));
         }
     }
@@ -131,7 +131,7 @@ final class GroupSeekCommand extends ClientCommand {
         return complain(outcomes);
     }
 
-    /// Tells what was refused.
+    /// Reports the refused partitions, and returns the exit code.
     private int complain(List<SeekOutcome> outcomes) {
         int code = ExitCode.OK;
         for (var outcome : outcomes) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Prints one line for each thing that is in the files, in the words of their formats.
+/// Prints one line for each entry of a log's files, with the field names of the file formats.
 @Command(name = "dump", description = "Print batches, index entries, epochs and producers, one per line.")
 final class LogDumpCommand extends OutputCommand {
     private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
@@ -134,7 +134,7 @@ final class LogDumpCommand extends OutputCommand {
         print(line);
     }
 
-    /// Null for null, so that it is told apart from an empty one.
+    /// Returns null for a null buffer, to distinguish it from an empty one.
     private static @Nullable Integer sizeOf(@Nullable ByteBuffer bytes) {
         return bytes == null ? null : bytes.remaining();
     }

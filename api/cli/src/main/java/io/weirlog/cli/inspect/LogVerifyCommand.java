@@ -73,7 +73,7 @@ final class LogVerifyCommand extends OutputCommand {
         return findings.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    /// Pairs replicas by the names of their directories; a single log goes with a single log whatever they are called.
+    /// Pairs replicas by directory name. If each side has one log, the two are paired regardless of their names.
     private Map<LogFiles, LogComparison> compare(List<LogFiles> logs, Path place, List<Finding> findings)
             throws IOException, CommandFailed {
         var others = LogCommand.find(place, streams().err()::println);

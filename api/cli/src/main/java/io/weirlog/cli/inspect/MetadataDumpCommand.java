@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-/// Prints one line for each snapshot and each entry of the log, or for each thing that a cluster knows of.
+/// Prints one line for each snapshot and log entry, or for each object in a running cluster's metadata.
 @Command(
         name = "dump",
         description = {

@@ -59,7 +59,7 @@ final class AccessMigration {
         }
     }
 
-    /// Reads what the target has.
+    /// Reads the target's rules, quotas and users.
     AccessMigration(SourceAccess source, Access target) {
         this.source = source;
         this.target = target;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// How far copies have been compared with their originals. The marks are committed offsets of a group in Weirlog: the
-/// next run can be started anywhere. The note of each offset is the id of the original topic.
+/// Records how far each copy has been compared with its original. The marks are a group's committed offsets in Weirlog,
+/// so the next run can start on any machine. Each offset's note holds the original topic's id.
 final class ComparedOffsets {
     static final String GROUP = "weirlog-migrate";
 
@@ -78,7 +78,7 @@ final class ComparedOffsets {
         }
     }
 
-    /// The group's coordinator may hear of a new topic a little later than others.
+    /// The group's coordinator may learn of a new topic slightly later than other brokers.
     private static boolean isNotKnownYet(WeirlogException refused) {
         return refused.reason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
                 || refused.reason() == ErrorReason.ERROR_REASON_UNKNOWN_PARTITION;

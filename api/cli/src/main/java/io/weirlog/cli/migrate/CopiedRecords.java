@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// The records of a copy, read back from Weirlog.
 final class CopiedRecords implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(500);
-    /// Several partitions are compared at a time.
+    /// The buffer is small, because several partitions are compared concurrently.
     private static final int BUFFER_BYTES = 2 << 20;
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);

@@ -66,7 +66,7 @@ final class Copies {
                 .anyMatch(config -> config.key().equals(IMPORTING) && Boolean.parseBoolean(config.value()));
     }
 
-    /// Creates the copy if it is missing, and the partitions that the original has got since.
+    /// Creates the copy if it is missing, and adds any partitions that the original has gained.
     void prepare(TopicPlan plan, Consumer<String> notes) throws MigrationFailed {
         var original = plan.topic();
         var partitions = partitions(original);

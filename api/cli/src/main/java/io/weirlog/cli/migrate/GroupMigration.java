@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 
-/// Copies the committed offsets of groups, so that they go on in Weirlog where they were in Kafka.
+/// Copies the committed offsets of groups, so that they resume in Weirlog where they stopped in Kafka.
 final class GroupMigration {
     private static final String SKIP = "; --skip-group leaves a group behind";
 
@@ -26,7 +26,7 @@ final class GroupMigration {
     private final Map<String, SortedMap<Integer, SourceRange>> topics;
     private final BiConsumer<String, String> notes;
     private final List<MigrationResult.Group> outcomes = new ArrayList<>();
-    /// Why topics stay closed, by name.
+    /// The reason why each unfinished topic stays closed, by topic name.
     private final Map<String, String> unfinished = new HashMap<>();
     /// The offsets that this run has copied, by group.
     private final Map<String, Map<PartitionRef, GroupPosition>> copied = new HashMap<>();
@@ -129,8 +129,8 @@ final class GroupMigration {
         });
     }
 
-    /// Keeps the topics of a group closed that is not to be moved now, unless an earlier run has moved it. Once a topic
-    /// is open, its groups are not moved any more.
+    /// Keeps an excluded group's topics closed, unless an earlier run moved the group. Groups can no longer be moved
+    /// once their topic is open.
     private void leaveOut(SourceGroup group) {
         var positions = GroupPositions.of(group, topics, (_, _) -> {});
         if (!positions.isEmpty() && (group.active() || !isMoved(group.name(), positions))) {
@@ -141,7 +141,8 @@ final class GroupMigration {
         }
     }
 
-    /// Whether the group was moved, or is at least as far in Weirlog. It is behind if it has gone on in Kafka since.
+    /// Returns whether the group was moved, or its offsets in Weirlog are at least those in Kafka. A moved group falls
+    /// behind if it keeps consuming in Kafka.
     private boolean isMoved(String group, Map<PartitionRef, GroupPosition> positions) {
         try {
             var moved = committed(groups, group);
@@ -155,7 +156,7 @@ final class GroupMigration {
         }
     }
 
-    /// What a group has committed in Weirlog; nothing if it is not there.
+    /// Returns a group's committed offsets in Weirlog, or an empty map for an unknown group.
     static Map<PartitionRef, GroupPosition> committed(Groups groups, String group) {
         try {
             return groups.committed(group);
@@ -188,7 +189,7 @@ final class GroupMigration {
         return outcomes;
     }
 
-    /// Why the topic has to stay closed: a group that reads it was not moved.
+    /// Returns the reason why the topic must stay closed, if one of its groups was not moved.
     Optional<String> unfinished(String topic) {
         return Optional.ofNullable(unfinished.get(topic));
     }

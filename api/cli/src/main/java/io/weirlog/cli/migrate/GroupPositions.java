@@ -24,7 +24,7 @@ final class GroupPositions {
 
     private GroupPositions() {}
 
-    /// Why a commit is not moved as it is.
+    /// The reasons why a committed offset is changed or omitted.
     private enum Change {
         NO_PARTITION("an offset for a partition that the topic does not have, which is left out"),
         EARLIEST("-2, which becomes the first offset"),

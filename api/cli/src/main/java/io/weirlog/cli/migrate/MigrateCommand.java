@@ -148,7 +148,7 @@ public final class MigrateCommand extends ClientCommand {
                 return tell(migration.forecast(plan));
             }
             tellLeftOut(plan);
-            // The process ends as soon as this is closed.
+            // After a signal, the process exits as soon as `interruption` is closed.
             try (var interruption = new Interruption(streams().out())) {
                 return tell(run(migration, plan, interruption));
             }

@@ -28,7 +28,7 @@ final class MigratedOffsets {
 
     /// The positions that still have to be copied.
     ///
-    /// @param inKafka what the group has committed there
+    /// @param inKafka the group's committed offsets in Kafka
     static Map<PartitionRef, GroupPosition> pending(
             Groups groups, String group, Map<PartitionRef, GroupPosition> inKafka) {
         var inWeirlog = GroupMigration.committed(groups, group);
@@ -46,7 +46,8 @@ final class MigratedOffsets {
         return pending;
     }
 
-    /// Whether the group has stood still in Kafka since it was moved, or has read further in Weirlog than there.
+    /// Returns whether the group's offset in Kafka is unchanged since the move, or its offset in Weirlog is further
+    /// ahead.
     private static boolean isSettled(GroupPosition mark, GroupPosition original, GroupPosition copy) {
         return original.equals(mark) || copy.nextOffset() > Math.max(mark.nextOffset(), original.nextOffset());
     }

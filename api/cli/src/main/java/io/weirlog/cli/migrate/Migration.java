@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 ///                copies what was written since the last one, at the same offsets, and compares it
 /// the last one   copies the rest, takes over the offsets of groups, and opens the topics
 /// ```
-/// A run finds all that it needs in Weirlog: where the copies end, and how far they were compared.
+/// All state is kept in Weirlog: the end offsets of the copies, and how far they were compared.
 public final class Migration {
     private static final int PARTITIONS_AT_ONCE = 8;
 
@@ -46,7 +46,7 @@ public final class Migration {
         return new MigrationFailed("interrupted: the next run resumes here");
     }
 
-    /// Looks at both clusters. The topics come in the order of their names.
+    /// Inspects both clusters, and returns a plan for each topic, sorted by name.
     public List<TopicPlan> plan() {
         return source.topics(options.topics()).stream().map(this::plan).toList();
     }
@@ -66,7 +66,7 @@ public final class Migration {
                 .sum();
     }
 
-    /// Returns what runs up to the last one would do. Changes nothing.
+    /// Predicts the result of the whole migration, including `--finish`. Changes nothing.
     public List<DryRunResult> forecast(List<TopicPlan> plan) {
         var topics = plan.stream().map(TopicMigration::new).toList();
         var ranges = new HashMap<String, SortedMap<Integer, SourceRange>>();
@@ -141,7 +141,7 @@ public final class Migration {
         return new TopicMigration.Moved(number, copied, compared, after.end());
     }
 
-    /// The last steps: from here on the topics are Weirlog's.
+    /// Moves the groups, and opens the topics to writers in Weirlog.
     private List<MigrationResult.Group> finish(List<TopicMigration> topics) {
         var whole = new HashMap<String, SortedMap<Integer, SourceRange>>();
         topics.forEach(topic -> topic.then(() -> whole.put(topic.plan().name(), quietRanges(topic))));

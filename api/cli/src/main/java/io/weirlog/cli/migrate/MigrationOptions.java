@@ -6,11 +6,11 @@ import java.util.function.Predicate;
 
 /// The options of a migration.
 ///
-/// @param topics by name
-/// @param groups by name
-/// @param skippedGroups by name: they are not moved, and keep no topic closed
+/// @param topics selects topics by name
+/// @param groups selects groups by name
+/// @param skippedGroups selects groups that are not moved, and keep no topic closed
 /// @param replicationFactor of new topics; empty: the cluster's default
-/// @param configs for new topics, beside those that they had
+/// @param configs additional configs for new topics
 /// @param compares whether copies are read back and compared with the originals
 /// @param finishes whether this is the last run: groups are moved, and topics opened to writers
 public record MigrationOptions(

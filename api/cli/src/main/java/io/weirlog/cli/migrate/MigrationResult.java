@@ -3,7 +3,7 @@ package io.weirlog.cli.migrate;
 import java.util.List;
 import java.util.Optional;
 
-/// The result of a migration.
+/// The result of a migration, with topics and groups sorted by name.
 ///
 /// @param topics in the order of their names
 /// @param groups the same
@@ -14,17 +14,17 @@ public record MigrationResult(List<Topic> topics, List<Group> groups) {
     }
 
     public enum State {
-        /// Copied as far as Kafka has it, and closed to writers.
+        /// The copy has caught up with Kafka, and is closed to writers.
         COPIED,
-        /// Everything is there, and writers may come.
+        /// The copy is complete and open to writers.
         OPEN,
-        /// It stays closed; the problem says why.
+        /// The copy stays closed, for the reason in `problem`.
         FAILED
     }
 
     /// @param copied offsets that were copied by this run
     /// @param compared records that were compared by this run
-    /// @param notes what this run has made different from Kafka
+    /// @param notes the differences from Kafka that this run introduced
     public record Topic(
             String name,
             int partitions,
@@ -34,7 +34,7 @@ public record MigrationResult(List<Topic> topics, List<Group> groups) {
             Optional<String> problem,
             List<String> notes) {}
 
-    /// @param partitions of which offsets were taken over
+    /// @param partitions the number of partitions whose offsets were copied
     public record Group(String name, int partitions, Optional<String> problem) {}
 
     public boolean isComplete() {

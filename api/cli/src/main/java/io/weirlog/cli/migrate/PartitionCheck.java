@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Reads a copy and its original, and compares them record by record: offsets, times, keys, values and headers.
 final class PartitionCheck {
-    /// How often to note the progress. An interrupted run loses no more than that.
+    /// The interval for saving progress, which bounds the work that an interrupted run loses.
     private static final long NOTE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final KafkaSource source;
@@ -21,7 +21,7 @@ final class PartitionCheck {
     private final PartitionRef partition;
     private final ComparedOffsets marks;
     private final ProgressListener listener;
-    /// Where the original began when Kafka was last asked.
+    /// The original's log start offset, as Kafka last reported it.
     private long originalStart;
 
     PartitionCheck(
@@ -39,7 +39,7 @@ final class PartitionCheck {
         this.listener = listener;
     }
 
-    /// @param extent of the copy
+    /// @param extent the copy's offset range
     /// @return how many records were compared
     long run(TopicPlan.Extent extent) throws MigrationFailed {
         var from = extent.compareFrom();

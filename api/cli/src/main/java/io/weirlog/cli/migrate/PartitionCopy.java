@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Copies the records of a partition that Weirlog does not have yet, at the same offsets.
 final class PartitionCopy {
-    /// Each gap of up to 2³¹ offsets takes a segment, which goes once the log begins later.
+    /// Each gap of up to 2³¹ offsets takes a segment, which is deleted once the log start offset passes it.
     private static final int GAPS_AT_ONCE = 32;
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -38,9 +38,9 @@ final class PartitionCopy {
         this.listener = listener;
     }
 
-    /// @param range what Kafka has
-    /// @param before what Weirlog has
-    /// @return what Weirlog has then
+    /// @param range the offset range in Kafka
+    /// @param before the offset range in Weirlog
+    /// @return the offset range in Weirlog after copying
     TopicPlan.Extent run(SourceRange range, TopicPlan.Extent before) throws MigrationFailed, InterruptedException {
         requireNoShorter(partition, range, before);
         var extent = before;
@@ -91,7 +91,7 @@ final class PartitionCopy {
                 .orElseThrow(() -> new MigrationFailed(partition + " has no offset " + offset + " in Kafka any more"));
     }
 
-    /// Moves the beginning of the copy to that of the original.
+    /// Advances the copy's log start offset to the original's.
     private TopicPlan.Extent beginAt(long start, PartitionImport copy, TopicPlan.Extent extent) throws MigrationFailed {
         do {
             for (var gaps = 0; gaps < GAPS_AT_ONCE && copy.position() < start; gaps++) {

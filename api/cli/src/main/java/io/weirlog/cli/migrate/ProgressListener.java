@@ -2,9 +2,9 @@ package io.weirlog.cli.migrate;
 
 /// Receives the progress of a migration, from several threads.
 public interface ProgressListener {
-    /// So many offsets more were copied, or compared.
+    /// Reports the number of newly copied or compared offsets.
     void advanced(long offsets);
 
-    /// Whether the move is to come to its end: the next one goes on from there.
+    /// Returns whether the run should stop. The next run resumes from that point.
     boolean isStopped();
 }

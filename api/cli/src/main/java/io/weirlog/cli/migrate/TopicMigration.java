@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/// The progress of one topic. For one thread.
+/// The progress of one topic. Not thread-safe.
 final class TopicMigration {
     private final TopicPlan plan;
     private final List<Future<Moved>> underWay = new ArrayList<>();
@@ -17,11 +17,11 @@ final class TopicMigration {
     private boolean open;
     private Optional<String> problem = Optional.empty();
 
-    /// A partition is copied.
+    /// The result of copying a partition.
     ///
-    /// @param copied offsets
-    /// @param compared records
-    /// @param end where the copy ends
+    /// @param copied the number of copied offsets
+    /// @param compared the number of compared records
+    /// @param end the copy's log end offset
     record Moved(int partition, long copied, long compared, long end) {}
 
     /// One step of the move. If it fails, only this topic fails.
@@ -88,7 +88,7 @@ final class TopicMigration {
         }
     }
 
-    /// Where the copy of a partition ends.
+    /// Returns the log end offset of a partition's copy.
     long end(int partition) {
         return done.stream()
                 .filter(moved -> moved.partition() == partition)

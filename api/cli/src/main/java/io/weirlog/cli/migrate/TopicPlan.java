@@ -8,9 +8,9 @@ import java.util.TreeMap;
 
 /// The state of a topic in Kafka and in Weirlog.
 ///
-/// @param ranges what its partitions have in Kafka
+/// @param ranges each partition's offset range in Kafka
 public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> ranges, Copy copy) {
-    /// Its state in Weirlog.
+    /// The topic's state in Weirlog.
     public sealed interface Copy {
         /// There is no topic of that name.
         record Missing() implements Copy {}
@@ -26,20 +26,20 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
 
         /// The topic is open to writers.
         ///
-        /// @param moved whether it was copied from there
+        /// @param moved whether the topic was migrated from Kafka
         record Open(boolean moved) implements Copy {}
 
-        /// One of the clusters could not tell.
+        /// One of the clusters could not report the topic's state.
         record Unknown(String why) implements Copy {}
     }
 
-    /// Where a partition's copy begins and ends, and up to where it was compared.
+    /// The start and end offsets of a partition's copy, and the offset up to which it was compared.
     public record Extent(long start, long end, long compared) {
-        /// How many offsets are compared again. After an unclean election Kafka's log may have lost its end and have
-        /// grown beyond it since: then other records are where the old part of the copy ends.
+        /// The number of offsets that are compared again. After an unclean election, Kafka may have truncated its log
+        /// and written different records at offsets that were already copied.
         private static final long COMPARED_AGAIN = 10_000;
 
-        /// Where the next comparison begins.
+        /// Returns the offset at which the next comparison begins.
         long compareFrom() {
             return Math.max(start, compared - COMPARED_AGAIN);
         }
@@ -67,7 +67,7 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
                 : new Extent(0, 0, 0);
     }
 
-    /// How many offsets have to be copied.
+    /// Returns the number of offsets left to copy.
     public long toCopy() {
         if (copy instanceof Copy.Open) {
             return 0;
@@ -82,7 +82,7 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
                 .sum();
     }
 
-    /// How many offsets have to be compared.
+    /// Returns the number of offsets left to compare.
     long toCompare() {
         if (copy instanceof Copy.Open) {
             return 0;

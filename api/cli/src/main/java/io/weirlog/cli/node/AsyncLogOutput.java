@@ -90,8 +90,8 @@ final class AsyncLogOutput extends OutputStream {
         }
     }
 
-    /// Gives the backlog a last chance before the process ends. Other shutdown hooks may log afterwards, and any of
-    /// their lines may be the last, so those get as much time.
+    /// Waits for the backlog before the process exits. Lines that other shutdown hooks log later get the same timeout,
+    /// because any of them may be the last.
     void drain() {
         lock.lock();
         try {

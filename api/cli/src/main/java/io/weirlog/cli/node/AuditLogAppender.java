@@ -39,7 +39,7 @@ final class AuditLogAppender extends RollingFileAppender<ILoggingEvent> implemen
         }
     }
 
-    /// Runs on the output's thread, so a failure is that of this line.
+    /// Runs on the output's thread, so any reported failure belongs to this line.
     private void write(byte[] bytes) {
         var line = new String(bytes, StandardCharsets.UTF_8);
         var event = new LoggingEvent();
@@ -55,7 +55,7 @@ final class AuditLogAppender extends RollingFileAppender<ILoggingEvent> implemen
         LOG.error("cannot write {} (auth.trail.file): {}: {}", getFile(), why, line);
     }
 
-    /// As [AsyncLogOutput#drain].
+    /// See [AsyncLogOutput#drain].
     void drain() {
         output.drain();
     }

@@ -19,15 +19,15 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/// What the nodes of `weirlog dev --nodes N` must agree on: the cluster's id and their ports. Both are kept in the data
-/// folder, since the quorum's log names its voters by their ports.
+/// The cluster id and ports that the nodes of `weirlog dev --nodes N` share. Both are kept in the data folder, since
+/// the quorum's log names its voters by their ports.
 ///
 /// ```
 /// <data>/dev-cluster.properties   cluster.id, node.1=CLIENT,INTERNAL,RAFT, node.2=...
 /// <data>/node-1/ ...              each node's own data folder
 /// ```
 ///
-/// @param ports of node 1, 2 and so on
+/// @param ports each node's ports, starting with node 1
 public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
     static final String FILE = "dev-cluster.properties";
     private static final int NODE_PORTS_APART = 100;
@@ -36,9 +36,9 @@ public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
 
     public record Ports(int client, int internal, int raft) {}
 
-    /// The cluster in the folder, or a new one.
+    /// Loads the cluster in the folder, or creates one.
     ///
-    /// @param clientPort that node 1 of a new cluster should have; 0 for any free ports on all nodes
+    /// @param clientPort the port of a new cluster's node 1, or 0 for free ports on all nodes
     public static DevCluster open(Path folder, int nodes, int clientPort) throws NodeStartException {
         var file = folder.resolve(FILE);
         try {
@@ -81,12 +81,11 @@ public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
     private static List<Ports> choose(int nodes, int clientPort) throws IOException {
         List<Ports> chosen = new ArrayList<>();
         Set<Integer> taken = new HashSet<>();
-        // Any port: not one that the system gives to outgoing connections, as such a port could be in use by the time
-        // that the node listens.
+        // Avoid the ephemeral range, where an outgoing connection could take the port before the node binds it.
         int first = clientPort == 0 ? ThreadLocalRandom.current().nextInt(ANY_PORT_MIN, ANY_PORT_MAX) : clientPort;
         for (int node = 0; node < nodes; node++) {
             int base = first + node * NODE_PORTS_APART;
-            // The first client port is the user's wish: if it is in use, the node says so.
+            // The user chose the first client port, so keep it. The node reports an error if it is in use.
             int client = node == 0 && clientPort != 0 ? base : free(base, taken);
             taken.add(client);
             int internal = free(base + 1, taken);
@@ -96,7 +95,7 @@ public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
         return chosen;
     }
 
-    /// The next free port from `from` on that is not among `taken`, where it is then.
+    /// Returns the first free port at or above `from` that is not in `taken`, and adds it to `taken`.
     static int free(int from, Set<Integer> taken) throws IOException {
         for (int port = from; port <= 65_535; port++) {
             try (var probe = new ServerSocket()) {
@@ -105,7 +104,7 @@ public record DevCluster(Path folder, String clusterId, List<Ports> ports) {
                     return probe.getLocalPort();
                 }
             } catch (BindException inUse) {
-                // The next one.
+                // Try the next port.
             }
         }
         throw new IOException("no port is free from " + from + " on");

@@ -23,15 +23,15 @@ import picocli.CommandLine.Option;
 
 @Command(name = "dev", description = "Run a local development cluster in one process, until Ctrl-C.")
 public final class DevCommand extends NodeCommand {
-    /// One node talks to nobody, so its other ports must not get in the way of anything.
+    /// A single node has no peers, so its internal and Raft ports can be any free ports.
     private static final Map<String, String> DEFAULTS = Map.of(
             ConfigKeys.CLIENT_HOST.name(), "127.0.0.1",
             ConfigKeys.INTERNAL_PORT.name(), "0",
             ConfigKeys.RAFT_PORT.name(), "0",
-            // Nobody reaches it but from this machine.
+            // The HTTP port is reachable only from this machine.
             ConfigKeys.HTTP_RECORDS_ENABLE.name(), "true");
 
-    /// As tutorials for Kafka expect it.
+    /// Kafka tutorials expect these settings.
     private static final Map<String, String> FOR_KAFKA = Map.of(
             ConfigKeys.AUTO_CREATE_TOPICS_ENABLE.name(), "true",
             ConfigKeys.GROUP_INITIAL_REBALANCE_DELAY_MS.name(), "0");
@@ -133,7 +133,7 @@ public final class DevCommand extends NodeCommand {
         folders.ifPresent(DevFolders::afterStart);
     }
 
-    /// With the console's address, and a command to try the port for Kafka's clients if it was asked for.
+    /// Adds the console's address and, if the Kafka port was requested, a command to try that port.
     @Override
     String greeting(RunningNodes nodes) {
         var ready = super.greeting(nodes)

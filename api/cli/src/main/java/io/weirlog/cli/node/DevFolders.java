@@ -32,8 +32,8 @@ record DevFolders(Path data, Optional<Path> archive, List<Path> ignored) {
 
     /// Returns the directory that has this cluster's archive, or the place for a new one.
     ///
-    /// The remembered path comes last among those that have it, so that a copied project uses its own copy. A new
-    /// cluster uses an archive in the current directory, from which it may be meant to restore.
+    /// The remembered path is tried last, so that a copied project uses its own copy of the archive. A new cluster
+    /// uses an existing archive in the current directory, because the user may want to restore from it.
     static Path defaultArchive(Path dataDir, Path current) {
         var data = current.resolve(dataDir).normalize();
         var here = current.resolve(ARCHIVE);

@@ -16,28 +16,28 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import java.util.OptionalInt;
 
-/// Each event as one line of JSON:
+/// Encodes each event as one line of JSON:
 ///
 /// ```json
 /// {"time":"2026-01-31T12:00:00.123Z","level":"WARN","node":1,"logger":"io.weirlog.server.node.Node","thread":"main",
 ///  "message":"…","topic":"orders","partition":3,"stackTrace":"java.io.IOException: …\n\tat …"}
 /// ```
 ///
-/// `node` is there where one node has the process to itself, or the event names one. After the message come the keys
-/// that the event has of its own, and the stack trace if there is one.
+/// `node` is present if the process runs a single node, or the event names one. The event's own keys and any stack
+/// trace follow the message.
 final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     private static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()
             .serializeSpecialFloatingPointValues()
             .create();
-    /// Always with milliseconds: lines sort by it as text too.
+    /// Always prints milliseconds, so that timestamps also sort correctly as text.
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final byte[] NOTHING = {};
 
     private final OptionalInt node;
 
-    /// @param node the number of the one node of this process
+    /// @param node the node's id, if the process runs only one node
     JsonLogEncoder(OptionalInt node) {
         this.node = node;
     }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 
-/// Keeps logback's levels as the settings of this process's nodes say. Nodes in one process share their loggers, so the
-/// most verbose level applies.
+/// Applies the nodes' log level settings to logback. Nodes in one process share their loggers, so the most verbose
+/// level applies.
 final class LoggerLevels {
     private final LoggerContext context;
     private final List<LiveConfig> nodes;

@@ -34,18 +34,18 @@ public final class Logging {
 
     private Logging() {}
 
-    /// gRPC logs to the JDK's own loggers; those below warnings are not even asked for.
+    /// Redirects `java.util.logging`, which gRPC uses, to logback.
     public static void install() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
     }
 
-    /// For a process that is a node: what happens in it is all that its operator has to go by.
+    /// Configures logging for a process that runs nodes.
     ///
-    /// @param node its number, if it is the only one of the process
+    /// @param node the node's id, if the process runs only one node
     static void ofNode(LoggingFormat format, OptionalInt node, List<LiveConfig> configs) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            // Who gives logback a file of their own has chosen there.
+            // A user's own logback file takes precedence.
             boolean chosenElsewhere = System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null;
             if (format == LoggingFormat.JSON && !chosenElsewhere) {
                 toJson(context, node);
@@ -73,14 +73,13 @@ public final class Logging {
         });
     }
 
-    /// Changes and refusals go to a file of their own, which is bounded: once it is full it becomes `FILE.1.gz`, and
-    /// the oldest of these goes.
+    /// Sends the audit trail to a rolling file. A full file becomes `FILE.1.gz`, and the oldest such file is deleted.
     static void trail(Path file) throws CommandFailed {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
             return;
         }
         try (var _ = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            // It can be written: logback would say so to nobody.
+            // Only check that the file is writable, because logback would fail silently.
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + file + " (auth.trail.file): " + e, e);
         }
@@ -114,7 +113,7 @@ public final class Logging {
         trail.addAppender(appender);
     }
 
-    /// On standard output and nowhere else, also what would end a thread with a stack trace on standard error.
+    /// Sends all logs, including uncaught exceptions, to standard output as JSON.
     private static void toJson(LoggerContext context, OptionalInt node) {
         var encoder = new JsonLogEncoder(node);
         encoder.setContext(context);

@@ -37,7 +37,7 @@ abstract class NodeCommand extends BaseCommand {
     /// Runs once the nodes serve.
     void started() {}
 
-    /// Runs the node, or shows its configuration, or what is wrong with that.
+    /// Runs the node, prints its configuration, or reports the configuration's problems.
     int run(ConfigResult result) throws NodeStartException, CommandFailed {
         return switch (result) {
             case ConfigResult.Invalid invalid -> refused(invalid);
@@ -50,7 +50,7 @@ abstract class NodeCommand extends BaseCommand {
         };
     }
 
-    /// Says what is wrong with a configuration.
+    /// Reports a configuration's problems, and returns the exit code.
     int refused(ConfigResult.Invalid invalid) {
         invalid.problems().forEach(problem -> streams().report(problem.toString()));
         return ExitCode.USAGE;
@@ -74,7 +74,7 @@ abstract class NodeCommand extends BaseCommand {
         };
     }
 
-    /// Who reads JSON reads nothing else: the node logs that it is ready, and its end is an event too.
+    /// The output must contain only JSON, so readiness and failure are logged as events instead of printed.
     private int serveInJson(List<LiveConfig> configs) {
         try {
             return serveUntilFailure(configs, _ -> {});
@@ -93,13 +93,13 @@ abstract class NodeCommand extends BaseCommand {
             started();
             ready.accept(nodes);
             streams().out().flush();
-            // Nothing else ends this wait: it is what the command is for.
+            // This wait has no deadline, because the command runs until a node fails or the process is stopped.
             var cause = nodes.failure().join();
             throw new CommandFailed("the node has failed: " + ErrorLines.describe(cause), cause);
         }
     }
 
-    /// Every key in the order of the table, also those without a value, then the topic defaults.
+    /// Lists all keys in declaration order, including unset ones, followed by the topic defaults.
     private static String table(List<Setting> settings) {
         var byKey = settings.stream().collect(Collectors.toMap(Setting::key, Function.identity()));
         var table = new TextTable("KEY", "VALUE", "FROM");

@@ -72,7 +72,7 @@ public final class ProbeCommand extends BaseCommand {
         }
     }
 
-    /// Where the node listens for it, by its own configuration.
+    /// Returns the node's HTTP address, from `--http-port` or the node's configuration.
     private String address() throws CommandFailed {
         if (port != null) {
             return LOOPBACK + ":" + port;

@@ -45,7 +45,7 @@ final class Quickstart {
         this.plan = plan;
     }
 
-    /// Returns whether everything came back as it was.
+    /// Returns whether all lines were read back unchanged.
     boolean run() throws IOException, CommandFailed, NodeStartException {
         var changedBefore = lastChange();
         try (var node = Node.start(NodeConfig.embedded(plan.dataDir()))) {
@@ -74,7 +74,7 @@ final class Quickstart {
         return Files.getLastModifiedTime(plan.input().file());
     }
 
-    /// Creates the topic, or takes the one that is there. Returns where each partition ends so far.
+    /// Creates the topic unless it exists, and returns each partition's end offset.
     private List<Long> prepareTopic(Admin admin) throws CommandFailed {
         int wanted = plan.partitions().orElse(PARTITIONS_BY_DEFAULT);
         try {
@@ -135,7 +135,7 @@ final class Quickstart {
         try (var consumer = client.consumer(options.build());
                 var progress = Progress.ofRecords(streams, "read ", expected)) {
             long lastNanos = begun;
-            // Up to the end, however much there is: what was doubled in the log must show.
+            // Read to the log end, even beyond the expected count, to detect duplicates.
             while (check.read() < expected || (expected > 0 && !consumer.caughtUp())) {
                 var records = consumer.poll(POLL);
                 for (var record : records) {

@@ -54,7 +54,8 @@ public final class QuickstartCommand extends BaseCommand {
         }
     }
 
-    /// The launcher trains in idle time, so requests may time out on a busy machine. That cache is better than none.
+    /// The launcher trains in idle time, so requests may time out on a busy machine. A partly trained cache is better
+    /// than none.
     private void train(Path folder) {
         try {
             new Training(folder).run();
@@ -66,7 +67,7 @@ public final class QuickstartCommand extends BaseCommand {
 
     private QuickstartInput input(Path spool) throws IOException {
         if (file.isPresent() && !file.get().equals(Path.of("-"))) {
-            // Opened before anything else is done, so that a wrong name shows at once.
+            // Open the file first, so that a wrong name fails immediately.
             Files.newInputStream(file.get()).close();
             return QuickstartInput.ofFile(file.get());
         }

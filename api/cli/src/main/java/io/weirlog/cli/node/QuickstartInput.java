@@ -11,10 +11,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// The lines that a quickstart writes: read once from front to back, and again from any block on to compare with what
-/// comes back. Only where each block begins is kept in memory: 16 bytes for a thousand lines.
+/// The lines that a quickstart writes. They are read once for sending, and again by block for comparison. Only each
+/// block's file position is kept in memory, which takes 16 bytes per thousand lines.
 final class QuickstartInput {
-    /// Lines that go to one partition before the next one's turn.
+    /// The number of consecutive lines that go to the same partition.
     static final int LINES_PER_BLOCK = 500;
 
     /// Leaves room for the rest of a batch within a topic's `max.message.bytes` of a quickstart.
@@ -28,7 +28,7 @@ final class QuickstartInput {
         this.file = file;
     }
 
-    /// The lines of a file that stays where it is.
+    /// Reads the lines directly from a file.
     static QuickstartInput ofFile(Path file) {
         return new QuickstartInput(file);
     }
@@ -52,7 +52,7 @@ final class QuickstartInput {
         return lines;
     }
 
-    /// Does something with each line, numbered from 0, until it says that it has had enough.
+    /// Receives each line, numbered from 0, and returns false to stop.
     interface LineAction {
         boolean takesMore(long number, byte[] line, long bytesSoFar);
     }
@@ -92,7 +92,7 @@ final class QuickstartInput {
         return new Cursor();
     }
 
-    /// Reads single lines; those that ascend within a block cost no more than reading on.
+    /// Reads lines by number. Ascending numbers within a block need no seek.
     final class Cursor implements AutoCloseable {
         private InputStream stream = InputStream.nullInputStream();
         private LineReader reader = new LineReader(stream, LINE_BYTES_MAX);

@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares the records that come back with the lines that were written.
 ///
-/// A record's key is the number of its line, from 1. So nothing is guessed: a line that never comes is lost, one that
-/// comes twice is doubled, one that comes after a later one of its partition is out of order, and the value must be,
-/// byte by byte, that line as the file has it now. One bit is kept for each line.
+/// A record's key is its line number, from 1, so lost, duplicated and reordered lines are detected exactly. Each value
+/// must equal the file's current line byte for byte. The check keeps one bit per line.
 final class ReadBackCheck implements AutoCloseable {
     private static final Pattern KEY = Pattern.compile("[1-9]\\d{0,17}");
 
@@ -42,7 +41,7 @@ final class ReadBackCheck implements AutoCloseable {
         }
     }
 
-    /// @param firstOffsets by partition, where the lines begin
+    /// @param firstOffsets the offset of the first line in each partition
     ReadBackCheck(QuickstartInput input, List<Long> firstOffsets) throws IOException {
         this.input = input;
         for (long firstOffset : firstOffsets) {
@@ -55,7 +54,7 @@ final class ReadBackCheck implements AutoCloseable {
         return (int) (line / QuickstartInput.LINES_PER_BLOCK % partitions);
     }
 
-    /// The key that tells which line a record is.
+    /// Returns the key that identifies a line's record.
     static byte[] keyOf(long line) {
         return Long.toString(line + 1).getBytes(StandardCharsets.US_ASCII);
     }
@@ -84,7 +83,7 @@ final class ReadBackCheck implements AutoCloseable {
         partition.offsetsTo = Math.max(partition.offsetsTo, offset + 1);
     }
 
-    /// Negative for what [#keyOf] did not make.
+    /// Returns a negative number for a key that [#keyOf] did not create.
     private static int lineOf(Optional<String> key) {
         return key.filter(text -> KEY.matcher(text).matches())
                 .map(text -> (int) Math.min(Long.parseLong(text), Integer.MAX_VALUE) - 1)
@@ -109,7 +108,7 @@ final class ReadBackCheck implements AutoCloseable {
         return disordered;
     }
 
-    /// Records with other bytes than were written.
+    /// Returns the number of records that differ from the written lines.
     long different() {
         return different;
     }

@@ -24,9 +24,9 @@ final class RunningNodes implements AutoCloseable {
         this.nodes = nodes;
     }
 
-    /// Returns when all serve.
+    /// Starts the nodes, and waits until all are ready.
     static RunningNodes start(List<LiveConfig> configs) throws NodeStartException {
-        // What clients they can serve beside those of gRPC depends on what is on the class path.
+        // Client protocols other than gRPC are loaded from the class path.
         var ports = ServiceLoader.load(ClientPort.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .toList();
@@ -35,7 +35,7 @@ final class RunningNodes implements AutoCloseable {
             running.nodes.add(Node.start(configs.getFirst(), ports));
             return running;
         }
-        // Ends with the process if a node cannot start: the others would wait for it.
+        // Use daemon threads: if one node cannot start, the others would wait for it and keep the process alive.
         ExecutorService starters = Executors.newCachedThreadPool(
                 Thread.ofPlatform().daemon().name("weirlog-start-", 0).factory());
         List<Future<Node>> starting = new ArrayList<>();
@@ -64,7 +64,7 @@ final class RunningNodes implements AutoCloseable {
         try {
             node.get();
         } catch (ExecutionException e) {
-            // The first failure says it.
+            // Only the first failure is reported.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -76,12 +76,12 @@ final class RunningNodes implements AutoCloseable {
                 : new NodeStartException("a node did not start: " + cause, cause);
     }
 
-    /// Where clients reach them: `host:port,host:port`.
+    /// Returns the client addresses as `host:port,host:port`.
     String addresses() {
         return nodes.stream().map(Node::clientAddress).collect(Collectors.joining(","));
     }
 
-    /// The same for Kafka's clients; empty if no node has a port for them.
+    /// Returns the comma-separated Kafka addresses, or an empty string if no node has a Kafka port.
     String kafkaAddresses() {
         return nodes.stream()
                 .flatMap(node -> node.address(ListenerNames.KAFKA).stream())
@@ -93,7 +93,7 @@ final class RunningNodes implements AutoCloseable {
         return nodes.stream().flatMap(node -> node.consoleAddress().stream()).findFirst();
     }
 
-    /// Completes with the cause if one of them cannot go on.
+    /// Completes with the cause when any node fails.
     CompletableFuture<Throwable> failure() {
         var failure = new CompletableFuture<Throwable>();
         for (var node : nodes) {

@@ -49,7 +49,7 @@ final class Training {
 
     private final Path folder;
 
-    /// @param folder holds up to 150 MiB meanwhile
+    /// @param folder a scratch directory for up to 150 MiB
     Training(Path folder) {
         this.folder = folder;
     }

@@ -12,10 +12,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 
-/// Prints each acknowledgement as it comes, flushed: what stands there had been promised, whatever happens next.
+/// Prints and flushes each acknowledgement on arrival, so the output is reliable even after a crash.
 ///
-/// The lines are `LINE PARTITION OFFSET`, with tabs between, or JSON. They are written by a thread of their own, since
-/// a slow reader of the output must not hold up the producer's; it holds up the sending instead.
+/// Each line is tab-separated `LINE PARTITION OFFSET`, or JSON. A separate thread prints, so a slow reader blocks the
+/// sending of further records and not the producer's thread.
 final class AckPrinter {
     private static final int UNPRINTED_MAX = 10_000;
 
@@ -78,7 +78,8 @@ final class AckPrinter {
         out.flush();
     }
 
-    /// Waits until all is printed, however long the reader takes: what is missing would pass for not acknowledged.
+    /// Waits without a deadline until all acknowledgements are printed, because a missing line would look like an
+    /// unacknowledged record.
     void finish() throws InterruptedException {
         queue.add(Optional.empty());
         writer.join();

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "consume", description = "Print the records of topics.")
 public final class ConsumeCommand extends ClientCommand {
-    /// How long one poll waits when there is no end. Markers end no poll, and a group commits past them after one.
+    /// The poll timeout when following a topic. Transaction markers do not end a poll, and a group commits past them
+    /// only once the poll returns.
     private static final Duration FOLLOW_POLL = Duration.ofSeconds(1);
 
     @Mixin
@@ -101,13 +102,13 @@ public final class ConsumeCommand extends ClientCommand {
                     + " read_uncommitted, all records.")
     private Isolation isolation = Isolation.READ_UNCOMMITTED;
 
-    /// What is done with records beside printing them.
+    /// Tracks the printed records, so that a group can commit them.
     private interface PrintListener {
         void printed(ConsumerRecord record);
 
-        /// All of that has got through.
+        /// Called after the printed records were flushed.
         ///
-        /// @param whole whether everything was printed that the consumer has returned
+        /// @param whole whether all polled records were printed
         void flushed(boolean whole);
     }
 
@@ -229,13 +230,13 @@ public final class ConsumeCommand extends ClientCommand {
             }
             var whole = left >= records.size();
             left -= Math.min(left, records.size());
-            // Flushes, and tells that nobody reads any more, as in `consume orders | head`.
+            // `checkError` flushes, and detects a closed pipe, as in `consume orders | head`.
             if (streams().out().checkError()) {
                 break;
             }
             listener.flushed(whole);
             if (!records.isEmpty()) {
-                // Only now: whoever reads the output may have taken long.
+                // Restart the timeout after the flush, which a slow reader may have delayed.
                 idle = new IdleTimeout(timeout, System.nanoTime());
             }
         }

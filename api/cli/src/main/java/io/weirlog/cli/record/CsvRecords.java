@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Records as rows of comma-separated values (RFC 4180) below a heading that names their columns; spreadsheets of
-/// some countries put semicolons or tabs in place of the commas, which the heading shows:
+/// Reads and writes records as CSV (RFC 4180), with a heading that names the columns. Semicolons or tabs, which some
+/// spreadsheets use as separators, are detected from the heading:
 ///
 /// ```
 /// key,value
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// bob,
 /// eve,""
 /// ```
-/// Nothing between the commas is no value at all, as Bob's; `""` is an empty one.
+/// An unquoted empty field, such as Bob's, is a null value. `""` is an empty value.
 final class CsvRecords {
     private static final Set<String> COLUMNS = Set.of("key", "value", "timestamp", "partition", "topic", "offset");
 
@@ -65,11 +65,11 @@ final class CsvRecords {
                 return true;
             }
         }
-        // Without quotes it would look like an empty line, or like no value.
+        // Without quotes, a blank field would look like an empty line or a null value.
         return new String(bytes, StandardCharsets.ISO_8859_1).isBlank();
     }
 
-    /// @throws IllegalArgumentException if it does not name columns of records
+    /// @throws IllegalArgumentException if the heading does not name record fields
     static CsvRecords below(byte[] heading) {
         var refusals = new ArrayList<IllegalArgumentException>();
         // The name of an unused column may contain another separator.
@@ -116,7 +116,7 @@ final class CsvRecords {
                 .toList();
     }
 
-    /// A note about the columns whose fields become no part of a record; empty if there are none.
+    /// Returns a note that lists the ignored columns, if there are any.
     Optional<String> unusedColumns() {
         var unused = new ArrayList<String>();
         if (columns.getFirst().isEmpty()) {
@@ -133,7 +133,7 @@ final class CsvRecords {
         return columns.size() == 1;
     }
 
-    /// Whether a row has several fields with nothing in any, as spreadsheets leave them below their data.
+    /// Returns whether a row has only separators and blanks. Spreadsheets leave such rows below their data.
     boolean isBare(byte[] row) {
         return contains(row, separator)
                 && new String(row, StandardCharsets.ISO_8859_1)
@@ -141,15 +141,16 @@ final class CsvRecords {
                         .isBlank();
     }
 
-    /// @param keepPartition whether its partition counts; topic and offset do not
-    /// @throws IllegalArgumentException if it is no row, or not of these columns
+    /// @param keepPartition whether to use the row's partition; its topic and offset are always ignored
+    /// @throws IllegalArgumentException if the row is malformed or does not match the heading
     ProducerRecord record(String topic, byte[] row, boolean keepPartition) {
         var fields = fields(row, separator);
         if (fields.size() != columns.size()) {
             throw new IllegalArgumentException("has " + Quantities.count(fields.size(), "column")
                     + ", but the header has " + Quantities.number(columns.size()));
         }
-        // Data frames put row numbers first, without a name. Elsewhere such a field may be the rest of an unquoted one.
+        // Data frames export row numbers in an unnamed first column. Data in another unnamed column may be the
+        // remainder of an unquoted field.
         for (int i = 1; i < columns.size(); i++) {
             if (columns.get(i).isEmpty() && fields.get(i).isPresent()) {
                 throw new IllegalArgumentException("has something in column " + (i + 1) + ", which has no name");
@@ -176,7 +177,7 @@ final class CsvRecords {
         return new String(bytes, StandardCharsets.UTF_8).strip();
     }
 
-    /// The fields of a row, which may end in a carriage return; empty: there is nothing between the separators.
+    /// Splits a row, which may end in a carriage return. An unquoted empty field becomes an empty `Optional`.
     private static List<Optional<byte[]>> fields(byte[] row, char separator) {
         int end = row.length > 0 && row[row.length - 1] == '\r' ? row.length - 1 : row.length;
         var fields = new ArrayList<Optional<byte[]>>();

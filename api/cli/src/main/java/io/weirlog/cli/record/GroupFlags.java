@@ -47,7 +47,7 @@ final class GroupFlags {
         return !noCommit;
     }
 
-    /// Whether anything was given that needs a group.
+    /// Returns whether any option that requires `--group` was given.
     boolean isChosen() {
         return hasPattern() || !instanceId.isEmpty() || assignor.isPresent() || noCommit;
     }

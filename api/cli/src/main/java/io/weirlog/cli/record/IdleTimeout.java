@@ -24,18 +24,18 @@ final class IdleTimeout {
     private final long sinceNanos;
     private OptionalLong endNanos = OptionalLong.empty();
 
-    /// @param sinceNanos when there was a record last, or reading began
+    /// @param sinceNanos the time of the last record, or of the start of reading
     IdleTimeout(Duration timeout, long sinceNanos) {
         this.timeout = timeout;
         this.sinceNanos = sinceNanos;
     }
 
-    /// How long to wait for records before this is asked again.
+    /// Returns the poll timeout between calls of [#isOver].
     Duration step() {
         return Collections.max(List.of(STEP_MIN, Collections.min(List.of(STEP_MAX, timeout))));
     }
 
-    /// What to say of partitions that may have more than was read; empty if none has.
+    /// Returns a warning that names the partitions not read to their end, if there are any.
     static Optional<String> unread(Collection<PartitionRef> partitions, Predicate<PartitionRef> atEnd) {
         var unread = partitions.stream()
                 .filter(atEnd.negate())
@@ -50,7 +50,7 @@ final class IdleTimeout {
                                 + (unread.size() > NAMED_MAX ? ", ..." : ""));
     }
 
-    /// @param atEnd whether everything that is there was read
+    /// @param atEnd whether the consumer has reached the end of all partitions
     boolean isOver(boolean atEnd, long nowNanos) {
         if (!atEnd) {
             endNanos = OptionalLong.empty();

@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Records as JSON objects:
+/// Reads and writes records as JSON objects:
 ///
 /// ```
 /// {"topic":"orders","partition":0,"offset":7,"timestamp":"2026-01-31T12:00:00Z",
 ///  "key":"ann","value":"two books","headers":[{"key":"source","value":"shop"}]}
 /// ```
-/// Bytes that are no UTF-8 go under the name with `_base64`. What a broker serves over HTTP has `{"base64": "…"}`
-/// in place of text there, which is understood as well.
+/// Bytes that are not valid UTF-8 use the field name with the suffix `_base64`. The HTTP API's form, `{"base64": "…"}`,
+/// is also accepted.
 public final class JsonRecords {
     private static final String BASE64 = "_base64";
     private static final String HTTP_BASE64 = "base64";
@@ -88,10 +88,10 @@ public final class JsonRecords {
         }
     }
 
-    /// A record for a topic. A key or value that is neither text nor null is taken as its JSON.
+    /// Parses a record. A key or value that is neither a string nor null is stored as JSON text.
     ///
-    /// @param keepPartition whether its partition counts; topic and offset do not
-    /// @throws IllegalArgumentException if it is none
+    /// @param keepPartition whether to use the line's partition; its topic and offset are always ignored
+    /// @throws IllegalArgumentException if the line is not a valid record
     static ProducerRecord parse(String topic, byte[] line, boolean keepPartition) {
         var element = element(line);
         if (!element.isJsonObject()) {

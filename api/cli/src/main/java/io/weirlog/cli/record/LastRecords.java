@@ -26,7 +26,7 @@ final class LastRecords {
         private final long logStart;
         private long from;
         private long to;
-        /// The records that are wanted before `to`.
+        /// The number of records still needed before `to`.
         private long missing;
         private long seen;
         /// How many of the window's first records are not wanted, once that is known.

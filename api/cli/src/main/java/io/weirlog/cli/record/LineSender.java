@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 
-/// Sends the lines of an input until its end, or until a record fails: what came after a hole would be out of order.
-/// Then closes the producer.
+/// Sends an input's lines, then closes the producer. It stops at the first failed record, because records after a gap
+/// would be out of order.
 final class LineSender {
     private final RecordLines records;
     private final Producer producer;
@@ -26,7 +26,7 @@ final class LineSender {
         this.progress = progress;
     }
 
-    /// Which callback the record of a line gets.
+    /// Supplies the callback for each line's record.
     @FunctionalInterface
     private interface Callbacks {
         SendCallback of(long line) throws InterruptedException;
@@ -37,7 +37,7 @@ final class LineSender {
         return send(input, line -> tally);
     }
 
-    /// The same, and every acknowledgement is printed.
+    /// Sends the input, prints every acknowledgement, and returns the number of bytes read.
     long sendPrinting(InputStream input, PrintStream out, OutputOption output)
             throws IOException, InterruptedException, CommandFailed {
         var printer = new AckPrinter(out, output);

@@ -11,20 +11,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// Commits what a group's member has printed, and the offsets after it that have no record to print.
+/// Commits the offsets of printed records, and advances past any following offsets that have no record.
 final class PrintedOffsets implements RebalanceListener {
     private final Map<PartitionRef, GroupPosition> printed = new HashMap<>();
-    /// Flushed, and not committed yet.
+    /// The positions that were flushed but not yet committed.
     private final Map<PartitionRef, GroupPosition> flushed = new HashMap<>();
 
-    /// Where each assigned partition was begun, or last reached.
+    /// The last known position in each assigned partition.
     private final Map<PartitionRef, Long> positions = new HashMap<>();
 
     void printed(ConsumerRecord record) {
         printed.put(record.partitionRef(), GroupPosition.after(record));
     }
 
-    /// What was printed has got through to its reader.
+    /// Marks the printed records as flushed, and therefore safe to commit.
     void flushed() {
         flushed.putAll(printed);
         printed.clear();
@@ -48,7 +48,7 @@ final class PrintedOffsets implements RebalanceListener {
         try {
             consumer.commit(flushed);
         } catch (WeirlogException e) {
-            // The next poll says that partitions are lost, and their new owner prints them again.
+            // The next poll reports the lost partitions, and their new owner prints the records again.
             if (e.reason() != ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED) {
                 throw e;
             }
@@ -68,7 +68,7 @@ final class PrintedOffsets implements RebalanceListener {
         positions.keySet().removeAll(partitions);
     }
 
-    /// Their new owner prints them again.
+    /// The partitions' new owner prints the uncommitted records again.
     @Override
     public void onLost(GroupConsumer consumer, Set<PartitionRef> partitions) {
         printed.keySet().removeAll(partitions);

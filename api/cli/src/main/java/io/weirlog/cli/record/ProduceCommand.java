@@ -52,7 +52,7 @@ public final class ProduceCommand extends ClientCommand {
             description = "Print line, partition and offset of each acknowledged record at once.")
     private boolean printAcks;
 
-    /// A signal ends the process.
+    /// Whether a signal is ending the process.
     private volatile boolean ending;
 
     @Override
@@ -87,15 +87,15 @@ public final class ProduceCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /// As by Ctrl-C: what is on its way gets a moment.
+    /// Waits briefly for in-flight records after a signal such as Ctrl-C, and prints the totals.
     private void tellInterrupted(Producer producer, SendTally tally) {
         ending = true;
         producer.close(INTERRUPTED_MAX);
         try {
-            // At the end of the input it is being closed already, with more patience.
+            // At the end of the input, another thread is already closing the producer with a longer timeout.
             producer.flush(INTERRUPTED_MAX);
         } catch (WeirlogException notDone) {
-            // The sums say how many may be in the log.
+            // The totals report how many records have an unknown outcome.
         }
         streams().err().println("weirlog: interrupted: " + tally.sums());
     }

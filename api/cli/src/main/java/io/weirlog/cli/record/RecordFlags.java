@@ -12,7 +12,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /// The options that control how lines become records.
 public final class RecordFlags {
-    /// What a line is.
+    /// The format of an input line.
     enum Form {
         TEXT,
         HEX,
@@ -99,7 +99,7 @@ public final class RecordFlags {
         return form;
     }
 
-    /// `\t` in it means a tab.
+    /// Returns the key separator, with `\t` replaced by a tab.
     Optional<String> keySeparator() {
         return keys.separator.map(text -> text.replace("\\t", "\t"));
     }

@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Makes records of lines.
+/// Converts input lines to records.
 public final class RecordLines {
     static final int LINE_BYTES_MAX = 32 * 1024 * 1024;
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
-    /// What tells Excel the separator, above the heading: that shows it as well.
+    /// Matches Excel's `sep=` line. It is redundant, because the separator is detected from the heading.
     private static final Pattern SEPARATOR_LINE = Pattern.compile("\"?sep=.\"?\\r?");
     private static final byte[] UTF_16_LE = {(byte) 0xFF, (byte) 0xFE};
     private static final byte[] UTF_16_BE = {(byte) 0xFE, (byte) 0xFF};
@@ -29,15 +29,15 @@ public final class RecordLines {
     private final RecordFlags flags;
     private final Optional<byte[]> keySeparator;
     private final Consumer<String> notes;
-    /// Of CSV, once its heading was read.
+    /// The CSV parser, present once the heading has been read.
     private Optional<CsvRecords> rows = Optional.empty();
-    /// Those were told that are told once.
+    /// These flags ensure that each notice is printed only once.
     private boolean toldOfEncoding;
 
     private boolean toldOfBareRows;
 
-    /// @param partition of all records; empty: by key, or any
-    /// @param notes takes what a person should know of the input
+    /// @param partition the partition for all records, or empty to let the producer choose
+    /// @param notes receives notices about the input for the user
     public RecordLines(String topic, Optional<Integer> partition, RecordFlags flags, Consumer<String> notes) {
         this.notes = notes;
         this.topic = topic;
@@ -55,18 +55,18 @@ public final class RecordLines {
         return new LineReader(input, LINE_BYTES_MAX, flags.form() == RecordFlags.Form.CSV);
     }
 
-    /// Returns the record of a line; empty for a line that is none, such as a heading.
+    /// Returns a line's record, or empty for a line without one, such as a heading.
     public Optional<ProducerRecord> parse(byte[] line, long number) throws CommandFailed {
         var plain = plain(line, number);
         return isRecord(plain, number) ? Optional.of(record(plain, number)) : Optional.empty();
     }
 
-    /// What stands between the fields of a line that [#parse] has seen.
+    /// Returns the CSV separator that [#parse] detected.
     public char separator() {
         return rows.map(CsvRecords::separator).orElse(',');
     }
 
-    /// Whether a line is a record. The heading of CSV is none, nor are empty lines between JSON objects or rows.
+    /// Returns false for a CSV heading, and for blank lines in JSON or CSV.
     private boolean isRecord(byte[] line, long number) throws CommandFailed {
         return switch (flags.form()) {
             case TEXT, HEX -> true;
@@ -110,7 +110,7 @@ public final class RecordLines {
         return new String(line, StandardCharsets.ISO_8859_1).isBlank();
     }
 
-    /// The line as it is meant, without what other systems add to it.
+    /// Checks a line's encoding, and strips a byte order mark or carriage return where the format allows that.
     private byte[] plain(byte[] line, long number) throws CommandFailed {
         if (number == 1) {
             checkEncoding(line);
@@ -128,7 +128,8 @@ public final class RecordLines {
         return from == 0 && to == line.length ? line : Arrays.copyOfRange(line, from, Math.max(from, to));
     }
 
-    /// As some editors, and PowerShell's `>`, write it: it would be cut at bytes that are halves of characters.
+    /// Detects UTF-16, which some editors and PowerShell's `>` write. Splitting it into lines would cut characters in
+    /// half.
     private void checkEncoding(byte[] line) throws CommandFailed {
         if (startsWith(line, UTF_16_LE) || startsWith(line, UTF_16_BE)) {
             var problem = "the input is UTF-16: convert it first, for example with iconv -f UTF-16 -t UTF-8";
@@ -156,12 +157,12 @@ public final class RecordLines {
         return line.length > 0 && line[line.length - 1] == '\r';
     }
 
-    /// Bytes of which every one counts.
+    /// In plain text, every byte is part of the record.
     private boolean isPlainText() {
         return flags.form() == RecordFlags.Form.TEXT;
     }
 
-    /// What nobody sees of a text's first line, and is kept all the same.
+    /// Returns a notice if the first line has an invisible byte order mark or carriage return that will be kept.
     private Optional<String> unseen(byte[] line) {
         if (!isPlainText() || flags.crlf()) {
             return Optional.empty();
@@ -174,7 +175,7 @@ public final class RecordLines {
                 : Optional.empty();
     }
 
-    /// @param number of the line, from 1
+    /// @param number the line number, from 1
     private ProducerRecord record(byte[] line, long number) throws CommandFailed {
         return readAs(number, () -> {
             var record = switch (flags.form()) {

@@ -15,8 +15,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Prints records: chosen fields with tabs between, the bytes as they are or in hexadecimal, or JSON with
-/// everything.
+/// Prints selected fields of records as text, hexadecimal or CSV, or whole records as JSON.
 public final class RecordPrinter {
     private final PrintStream out;
     private final OutputOption output;
@@ -26,7 +25,7 @@ public final class RecordPrinter {
     private final boolean shown;
     private boolean begun;
 
-    /// What there is of a record to print.
+    /// The printable fields of a record.
     enum Field {
         TOPIC,
         PARTITION,
@@ -42,14 +41,14 @@ public final class RecordPrinter {
         }
     }
 
-    /// How keys, values and the values of headers look, in text.
+    /// The text format of keys, values and header values.
     enum BytesForm {
         TEXT,
         HEX,
         CSV
     }
 
-    /// @param missing stands for a key or value that is none, except in CSV
+    /// @param missing the placeholder for a null key or value, except in CSV
     RecordPrinter(Streams streams, OutputOption output, List<Field> fields, BytesForm form, String missing) {
         this.out = streams.out();
         this.shown = streams.shown();
@@ -108,7 +107,7 @@ public final class RecordPrinter {
         }
     }
 
-    /// Values need not be text.
+    /// Joins the headers as bytes, because their values need not be text.
     private static byte[] joined(List<RecordHeader> headers) {
         var joined = new ByteArrayOutputStream();
         for (var header : headers) {
@@ -140,8 +139,7 @@ public final class RecordPrinter {
         return shown ? harmless(new String(bytes, StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8) : bytes;
     }
 
-    /// Whoever wrote a record must not move the cursor of those who look at it, or worse. In a pipe bytes stay as
-    /// they are.
+    /// Escapes control characters, so that a record cannot control the reader's terminal. Piped output is not escaped.
     private static String harmless(String written) {
         var text = new StringBuilder();
         written.codePoints().forEach(point -> {

@@ -28,7 +28,7 @@ public final class SendTally implements SendCallback {
         handed++;
     }
 
-    /// The producer was closed before.
+    /// Undoes [#handing] when the producer was already closed.
     synchronized void notHanded() {
         handed--;
     }
@@ -58,12 +58,12 @@ public final class SendTally implements SendCallback {
         return failed;
     }
 
-    /// Those of the failed that may be in the log all the same.
+    /// Returns the number of failed records that may still be in the log.
     synchronized long failedUnknown() {
         return failedUnknown;
     }
 
-    /// What became of all that were sent: `7 acknowledged, 1 refused, 2 may be in the log`.
+    /// Returns the totals, such as `7 acknowledged, 1 refused, 2 may be in the log`.
     synchronized String sums() {
         var refused = failed - failedUnknown;
         var unknown = handed - acknowledged - refused;
@@ -72,7 +72,7 @@ public final class SendTally implements SendCallback {
                 + (unknown == 0 ? "" : ", " + Quantities.number(unknown) + " may be in the log");
     }
 
-    /// How many failed and why, in one line; empty if none did.
+    /// Summarises the failures and their reasons in one line, or returns empty if there were none.
     public synchronized Optional<String> failures() {
         return firstFailure.map(first -> Quantities.count(failed, "record") + " failed ("
                 + failedByReason.entrySet().stream()
@@ -82,7 +82,7 @@ public final class SendTally implements SendCallback {
                 + "), " + Quantities.number(acknowledged) + " acknowledged; the first failure: " + first);
     }
 
-    /// In words: `record too large`.
+    /// Returns the reason as text, such as `record too large`.
     private static String reason(WeirlogException failure) {
         var name = failure.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                 ? failure.code().name()

@@ -51,10 +51,10 @@ public final class BootstrapOption {
     @Mixin
     private final LoginOption login = new LoginOption(System.getenv());
 
-    /// It is kept because a password may come from a pipe, which can be read only once.
+    /// The builder is cached because a password may come from a pipe, which can be read only once.
     private Optional<WeirlogClient.Builder> configured = Optional.empty();
 
-    /// A client of that cluster; nothing is connected yet.
+    /// Returns a client for the cluster, without connecting yet.
     public WeirlogClient client() {
         try {
             var builder = configured.orElseGet(this::builder);

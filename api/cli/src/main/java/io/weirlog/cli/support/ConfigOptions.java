@@ -29,7 +29,7 @@ public abstract class ConfigOptions {
 
     /// Collects the sources of the configuration.
     ///
-    /// @param commandDefaults what the command sets if nobody else does
+    /// @param commandDefaults the command's defaults, which every other source overrides
     /// @param ownFlags the command's own flags for keys; they win over `-c`
     protected final ConfigSources sources(Map<String, String> commandDefaults, List<Flag> ownFlags) {
         var flags = new ArrayList<Flag>();

@@ -30,7 +30,7 @@ public final class Confirmation {
         return new CommandFailed("nothing was " + done + ": answer yes, or use --yes");
     }
 
-    /// Whether the answer is yes; no answer is none.
+    /// Prompts the user, and returns whether the answer is yes. The end of the input counts as no.
     public static boolean ask(Streams streams, String question) throws CommandFailed {
         streams.out().flush();
         streams.err().print(SafeText.ofLines(question) + " [y/N] ");

@@ -57,7 +57,7 @@ public final class Converters {
                 : Units.parseTime(text);
     }
 
-    /// Configs of topics, in which times and sizes may have units: `retention.ms=7d` is what people write.
+    /// Converts topic configs with units, such as `retention.ms=7d`, to plain numbers.
     public static Map<String, String> plainConfigs(Map<String, String> configs) {
         var plain = new TreeMap<String, String>();
         configs.forEach((key, value) -> plain.put(key, Units.plainConfig(key, value)));
@@ -83,7 +83,7 @@ public final class Converters {
         }
     }
 
-    /// `1`, and what programs make of it that know only one kind of numbers: `1.0`.
+    /// Parses a partition number. It also accepts `1.0`, which programs without an integer type write.
     ///
     /// @throws IllegalArgumentException if a record cannot have this partition
     public static int recordPartition(String text) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// Turns what went wrong into one line on standard error and an exit code.
+/// Converts a failure to one line on standard error and an exit code.
 public final class ErrorLines implements IParameterExceptionHandler, IExecutionExceptionHandler {
     private static final Pattern CHOICES =
             Pattern.compile("expected one of \\[([A-Za-z_, -]+)] \\(case-(?:in)?sensitive\\)");
@@ -54,7 +54,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         return suggestion.map(word -> "; did you mean " + word + "?").orElse("");
     }
 
-    /// Words that an option takes are written in lower case; picocli knows the names of constants.
+    /// Lower-cases the enum constants in picocli's message, to match their spelling on the command line.
     private static String asWritten(String message) {
         return CHOICES.matcher(message)
                 .replaceAll(words -> "expected one of " + words.group(1).toLowerCase(Locale.ROOT));
@@ -77,7 +77,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         return failure instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.SOFTWARE;
     }
 
-    /// What to tell a person: our own exceptions carry it; the JDK's for files name the file and nothing else.
+    /// Returns the message for the user. The JDK's file exceptions name only the file, so they get an explanation.
     public static String describe(Throwable failure) {
         var message = Optional.ofNullable(failure.getMessage());
         return switch (failure) {
@@ -100,7 +100,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         };
     }
 
-    /// Text of strangers must neither break the line nor steer a terminal.
+    /// Removes line breaks and terminal control characters from untrusted text.
     public static String oneLine(String text) {
         return SafeText.of(text.strip().replaceAll("\\s*\\R\\s*", " "));
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/// The option that lets a script create something again.
+/// The option `--if-not-exists`, which makes a creation repeatable.
 public final class IfNotExists {
     @Option(
             names = "--if-not-exists",

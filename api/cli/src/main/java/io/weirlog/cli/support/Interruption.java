@@ -16,7 +16,7 @@ public final class Interruption implements AutoCloseable {
         this.out = out;
     }
 
-    /// Whether the command is to come to its end.
+    /// Returns whether a signal has asked the command to stop.
     public boolean isRequested() {
         return requested;
     }

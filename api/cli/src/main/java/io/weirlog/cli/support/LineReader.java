@@ -6,9 +6,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Cuts a stream into lines: the bytes up to a line feed, which belongs to none, or up to the end. Carriage returns and
-/// bytes that are no text stay as they are, except in CSV whose first line ends in a carriage return alone: there
-/// each one ends a line.
+/// Splits a stream at line feeds, which it drops. Carriage returns and binary data are kept. The exception is CSV whose
+/// first line ends in a lone carriage return: there, every carriage return ends a line.
 public final class LineReader {
     private static final int BUFFER_BYTES_AT_FIRST = 64 * 1024;
 
@@ -23,32 +22,33 @@ public final class LineReader {
     private char separator = ',';
     private boolean quoted;
     private boolean returnsEndLines;
-    /// Whether a quote here would begin a field, or go on with one: anywhere else it is a character like any other.
+    /// Whether a quote at this position would open or continue a quoted field. Elsewhere a quote is an ordinary
+    /// character.
     private boolean mayQuote = true;
 
-    /// @param lineBytesMax a longer line fails before it takes more memory
+    /// @param lineBytesMax the maximum line length, which bounds memory use
     public LineReader(InputStream input, int lineBytesMax) {
         this(input, lineBytesMax, false);
     }
 
-    /// @param quotes whether a line feed between double quotes ends no line, as in CSV
+    /// @param quotes whether a line feed inside double quotes is part of the line, as in CSV
     public LineReader(InputStream input, int lineBytesMax, boolean quotes) {
         this.input = input;
         this.lineBytesMax = lineBytesMax;
         this.quotes = quotes;
     }
 
-    /// Says what stands between the fields of the lines from here on.
+    /// Sets the field separator for the following lines.
     public void separatedBy(char separator) {
         this.separator = separator;
     }
 
-    /// How many bytes of the stream are behind the lines read so far: where the next line begins.
+    /// Returns the stream position at which the next line begins.
     public long bytes() {
         return bytesBeforeBuffer + lineStart;
     }
 
-    /// The next line, in an array of its own; empty at the end.
+    /// Returns a copy of the next line, or empty at the end of the stream.
     public Optional<byte[]> next() throws IOException {
         int searched = lineStart;
         while (true) {
@@ -106,7 +106,7 @@ public final class LineReader {
         return line;
     }
 
-    /// Moves the begun line to the front, and doubles the buffer if it fills that.
+    /// Moves the partial line to the front of the buffer, and doubles the buffer if the line fills more than half.
     private void makeRoom() {
         int begun = limit - lineStart;
         var roomier = begun > buffer.length / 2 ? new byte[buffer.length * 2] : buffer;

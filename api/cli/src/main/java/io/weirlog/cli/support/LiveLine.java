@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /// A status line that is updated once a second, on a terminal only. Not thread-safe.
 public final class LiveLine implements AutoCloseable {
     private static final long NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// Goes to the line's beginning and clears it.
+    /// The escape sequence that clears the current line.
     private static final String ANEW = "\r\u001b[K";
 
     private final Streams streams;
@@ -17,7 +17,7 @@ public final class LiveLine implements AutoCloseable {
         this.streams = streams;
     }
 
-    /// @param text asked for only if it is time for another one
+    /// @param text called only when an update is due
     public void tell(long nowNanos, Supplier<String> text) {
         if (streams.terminal() && nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + NANOS;

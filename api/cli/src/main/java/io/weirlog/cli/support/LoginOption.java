@@ -41,14 +41,14 @@ public final class LoginOption {
             description = "The token itself, which other users may see in the process list; default WEIRLOG_TOKEN.")
     private Optional<String> token = Optional.empty();
 
-    /// @param environment has what is not given as an option
+    /// @param environment the variables that apply when an option is not given
     public LoginOption(Map<String, String> environment) {
         this.environment = environment;
     }
 
-    /// What a variable says gives way to an option.
+    /// Configures the client's credentials. Options override environment variables.
     ///
-    /// @throws IllegalArgumentException if it cannot be used
+    /// @throws IllegalArgumentException if the credentials cannot be used
     public void addTo(WeirlogClient.Builder client) {
         if (tokenFile.isPresent()) {
             addTokenFile(client, tokenFile.get());

@@ -29,7 +29,7 @@ public final class OutputOption {
         return format == Format.JSON;
     }
 
-    /// Prints one of two forms; JSON goes on one line, so that several make JSON lines.
+    /// Prints text or JSON. JSON takes one line, so that repeated calls produce JSON Lines.
     public void print(PrintStream out, Supplier<String> text, Supplier<JsonElement> json) {
         switch (format) {
             case TEXT -> out.println(SafeText.ofLines(text.get().replace(System.lineSeparator(), "\n")));

@@ -6,7 +6,7 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
-/// A bar on a terminal; nothing anywhere else.
+/// A progress bar, shown only on a terminal.
 public final class Progress implements AutoCloseable {
     private static final int WIDTH_CHARS = 79;
     private static final int UPDATE_MILLIS = 100;
@@ -18,7 +18,7 @@ public final class Progress implements AutoCloseable {
         this.bar = bar;
     }
 
-    /// @param total 0 if nobody knows
+    /// @param total the expected number of bytes, or 0 if unknown
     public static Progress ofBytes(Streams streams, String task, long total) {
         return of(streams, task, total, " MiB", MIB);
     }

@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/// Counts, sizes and rates for people.
+/// Formats counts, sizes and rates.
 public final class Quantities {
     private Quantities() {}
 
-    /// `1 record`, `1,024 records`.
+    /// Returns text such as `1 record` or `1,024 records`.
     public static String count(long count, String thing) {
         return count(count, thing, thing + "s");
     }
 
-    /// For words with a plural of their own.
+    /// Formats a count of a noun with an irregular plural.
     public static String count(long count, String thing, String things) {
         return number(count) + " " + (count == 1 ? thing : things);
     }
@@ -31,7 +31,7 @@ public final class Quantities {
         return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1_000.0);
     }
 
-    /// `12 records, 1.5 KiB in 0.5 s (24 records/s)`; without a rate when it was too short to measure one.
+    /// Returns text such as `12 records, 1.5 KiB in 0.5 s (24 records/s)`. The rate is omitted below 10 ms.
     public static String work(long records, long bytes, Duration duration) {
         var text = count(records, "record") + ", " + Units.showSize(bytes) + " in " + seconds(duration);
         long millis = duration.toMillis();

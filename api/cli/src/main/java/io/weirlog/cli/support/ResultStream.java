@@ -25,14 +25,13 @@ public final class ResultStream extends PrintStream {
         this.kept = kept;
     }
 
-    /// Why something could not be written. A reader that has seen enough, as in `consume orders | head`, is no
-    /// failure.
+    /// Returns the first write failure. A broken pipe, as in `consume orders | head`, is ignored.
     public Optional<IOException> failure() {
         return Optional.ofNullable(kept.failure)
                 .filter(failure -> !String.valueOf(failure.getMessage()).contains("roken pipe"));
     }
 
-    /// After a failure nothing more is written: there would be a hole before it, or the same twice.
+    /// Stops writing after the first failure, because further output could leave a gap or a duplicate.
     private static final class Kept extends FilterOutputStream {
         private volatile @Nullable IOException failure;
 

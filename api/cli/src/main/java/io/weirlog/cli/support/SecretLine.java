@@ -9,22 +9,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/// Reads a password or a token: the first line of a file or of the input, with all its blanks. The end of the line does
-/// not belong to it, and neither does the mark that some editors put before a text.
+/// Reads a password or token from the first line of a file or stream. Whitespace is kept, but the line terminator and a
+/// byte order mark are removed.
 public final class SecretLine {
     private static final int BYTES_MAX = 16 * 1024;
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
     private SecretLine() {}
 
-    /// @param what it is, for the message of the exception
+    /// @param what the secret's name, for error messages
     public static char[] read(Path file, String what) throws IOException {
         try (var input = Files.newInputStream(file)) {
             return read(input, what);
         }
     }
 
-    /// @param what it is, for the message of the exception
+    /// @param what the secret's name, for error messages
     public static char[] read(InputStream input, String what) throws IOException {
         byte[] line = new LineReader(input, BYTES_MAX).next().orElse(new byte[0]);
         int start = line.length >= BYTE_ORDER_MARK.length

@@ -8,16 +8,16 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/// The three streams of a process. What is printed is UTF-8 whatever the locale says: records mostly are, too.
+/// A process's standard streams. Output is UTF-8 regardless of the locale, as most records are.
 ///
 /// @param out results only, flushed when a command ends
 /// @param err errors and progress, flushed with every line
-/// @param terminal whether a person watches `err`, so that progress bars make sense
-/// @param shown whether `out` is a terminal, which other people's bytes must not steer
+/// @param terminal whether `err` is a terminal, so that progress bars make sense
+/// @param shown whether `out` is a terminal, so that untrusted bytes must be escaped
 /// @param typed whether `in` is a terminal at which a person has typed this command. A script inherits its terminal
 public record Streams(
         InputStream in, ResultStream out, PrintStream err, boolean terminal, boolean shown, boolean typed) {
-    /// The JVM cannot tell for one stream alone, so the launcher does.
+    /// The launcher sets these properties, because the JVM cannot detect whether a single stream is a terminal.
     private static final String TERMINAL_PROPERTY = "weirlog.terminal";
 
     private static final String SHOWN_PROPERTY = "weirlog.terminal.output";

@@ -15,8 +15,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/// Guesses what a misspelled command, option or name was meant to be. People follow a guess without much thought, so it
-/// never leads to anything destructive.
+/// Suggests a correction for a misspelled command, option or name. It never suggests anything destructive, because
+/// users tend to follow suggestions unchecked.
 final class Suggestions {
     /// A command that is not listed counts as destructive, unless it only groups others or belongs to `explain`.
     private static final Set<String> HARMLESS_COMMANDS = Set.of(

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Rows under headings, in columns as wide as their widest cell; columns of numbers only are aligned at their end.
+/// A text table whose columns fit their widest cell. Numeric columns are right-aligned.
 public final class TextTable {
     private static final String GAP = "   ";
     private static final Pattern NUMBER = Pattern.compile("[0-9,.]+|-");

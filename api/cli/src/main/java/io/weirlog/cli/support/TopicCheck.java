@@ -8,7 +8,7 @@ import java.util.Optional;
 public final class TopicCheck {
     private TopicCheck() {}
 
-    /// @param partition the one that is meant, if it is one
+    /// @param partition a partition that must also exist, if any
     public static void require(WeirlogClient client, String topic, Optional<Integer> partition) throws CommandFailed {
         var description = client.admin().describeTopic(topic);
         if (partition.isPresent()) {

@@ -69,7 +69,7 @@ public final class Reassigner {
         return refused.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    /// Watches what is under way.
+    /// Watches the selected reassignments that are in progress.
     public int attach(Predicate<PartitionRef> chosen) throws CommandFailed {
         var targets = new TreeMap<PartitionRef, List<BrokerId>>();
         for (var move : ongoing(chosen)) {
@@ -122,7 +122,7 @@ public final class Reassigner {
         output.print(streams.out(), () -> text, () -> Json.object("state", state));
     }
 
-    // The plan, and what is under way, for people and for programs.
+    // Text and JSON output.
 
     private static long bytes(ReplicaMove move, ReplicaSizes sizes) {
         return sizes.bytes(move.partition()) * move.adding().size();

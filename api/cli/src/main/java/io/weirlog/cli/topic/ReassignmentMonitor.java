@@ -43,7 +43,7 @@ final class ReassignmentMonitor {
 
     private record State(int moving, long bytesLeft) {}
 
-    /// @throws CommandFailed if it takes too long, nobody answers, or a partition did not get there
+    /// @throws CommandFailed if the timeout expires, no broker answers, or a partition ends with other replicas
     void watch(Map<PartitionRef, List<BrokerId>> targets) throws CommandFailed {
         long beginNanos = System.nanoTime();
         long answeredNanos = beginNanos;
@@ -107,7 +107,7 @@ final class ReassignmentMonitor {
         return new State(ongoing.size(), left);
     }
 
-    /// A move that is not under way any more may have been called off by somebody else.
+    /// Verifies the final replicas, because another user may have cancelled a reassignment.
     private void check(Map<PartitionRef, List<BrokerId>> targets) throws CommandFailed {
         var elsewhere = new HashSet<PartitionRef>();
         for (var topic : targets.keySet().stream().map(PartitionRef::topic).collect(Collectors.toSet())) {

@@ -32,18 +32,18 @@ final class ReplicaSizes {
             try {
                 answers.add(client.reassignments().replicas(broker, partitions));
             } catch (WeirlogException e) {
-                // It has gone since: what it has is told later.
+                // The broker has become unreachable, so its sizes are omitted.
             }
         }
         return new ReplicaSizes(answers);
     }
 
-    /// Of the leader's replica; 0 if no leader is known.
+    /// Returns the size of the leader's replica, or 0 if no leader is known.
     long bytes(PartitionRef partition) {
         return leading(partition).map(broker -> sizeBytes(broker, partition)).orElse(0L);
     }
 
-    /// What these brokers still lack of the leader's log.
+    /// Returns the total bytes that the new replicas still have to copy from the leader.
     long missingBytes(PartitionRef partition, List<BrokerId> adding) {
         long all = bytes(partition);
         return adding.stream()
@@ -72,7 +72,7 @@ final class ReplicaSizes {
                 .findFirst();
     }
 
-    /// How long it takes to copy so much if each leader sends what it may; empty if some leader sends what it can.
+    /// Estimates the copying time from the leaders' throttles. Returns empty if a leader is not throttled.
     Optional<Duration> time(Map<PartitionRef, Long> bytesToCopy) {
         var byLeader = new HashMap<BrokerId, Long>();
         var rates = new HashMap<BrokerId, OptionalLong>();

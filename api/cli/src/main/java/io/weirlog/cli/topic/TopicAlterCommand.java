@@ -84,7 +84,7 @@ final class TopicAlterCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             var moves = new Reassigner(streams(), output, client, options);
             var plan = client.reassignments().planReplicationFactor(name, factor);
-            // An earlier call may have started them all.
+            // An earlier call may already have started all the reassignments.
             return plan.isEmpty() && options.waits() && !options.dryRun()
                     ? moves.attach(partition -> partition.topic().equals(name))
                     : moves.run(plan);

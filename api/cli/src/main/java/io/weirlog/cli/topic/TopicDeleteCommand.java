@@ -27,7 +27,7 @@ final class TopicDeleteCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            // Scripts have always called this command without --yes.
+            // Prompt only on a terminal, because existing scripts call this command without --yes.
             if (streams().isInteractive() && !confirmation.isGiven()) {
                 var partitions = Quantities.count(
                         client.admin().describeTopic(name).partitions().size(), "partition");

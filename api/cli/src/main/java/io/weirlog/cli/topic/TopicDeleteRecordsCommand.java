@@ -57,7 +57,7 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
             })
     private DeleteBefore before = new DeleteBefore(OptionalLong.empty());
 
-    /// @param offset empty: the high watermark
+    /// @param offset the first offset to keep, or empty for the high watermark
     record DeleteBefore(OptionalLong offset) {}
 
     static final class BeforeConverter implements ITypeConverter<DeleteBefore> {
@@ -71,7 +71,7 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
         }
     }
 
-    /// What is to go: the offsets in [from, before).
+    /// The offsets to delete: [from, before).
     private record Plan(PartitionRef partition, long from, long before) {}
 
     @Override
@@ -88,7 +88,7 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
         }
     }
 
-    /// The offsets are found first: what is deleted is what was shown, whatever is written meanwhile.
+    /// Resolves the offsets before the prompt, so that records written meanwhile are not deleted.
     private List<Plan> plan(Admin admin) throws CommandFailed {
         var topic = admin.describeTopic(name);
         for (int partition : partitions) {

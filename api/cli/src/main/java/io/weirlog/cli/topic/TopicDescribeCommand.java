@@ -56,7 +56,7 @@ final class TopicDescribeCommand extends ClientCommand {
                         : configs.toString());
     }
 
-    /// With `+` before those that are being added and `-` before those that go.
+    /// Lists the replicas, with `+` before those being added and `-` before those being removed.
     private static String replicas(PartitionDescription partition) {
         return partition.replicas().stream()
                 .map(replica -> partition.addingReplicas().contains(replica)

@@ -7,7 +7,7 @@ import io.weirlog.client.TopicDescription;
 import io.weirlog.client.TopicListing;
 import java.util.OptionalLong;
 
-/// Topics as JSON, in the words of the contract; what is unknown is left out.
+/// Formats topics as JSON with the gRPC API's field names. Unknown values are omitted.
 final class TopicJson {
     private TopicJson() {}
 

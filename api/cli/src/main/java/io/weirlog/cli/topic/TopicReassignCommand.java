@@ -33,7 +33,7 @@ final class TopicReassignCommand extends ClientCommand {
     @ArgGroup(multiplicity = "1")
     private Wanted wanted = new Wanted();
 
-    /// What to do: exactly one of these.
+    /// Exactly one of these options must be given.
     static final class Wanted {
         @Option(
                 names = "--brokers",
@@ -116,7 +116,7 @@ final class TopicReassignCommand extends ClientCommand {
                 return new BrokerId(id);
             }
         } catch (NumberFormatException e) {
-            // Told below.
+            // The error is reported below.
         }
         throw new CommandFailed("\"" + text + "\" is not a broker id: use numbers, as in 0=1:2:4");
     }

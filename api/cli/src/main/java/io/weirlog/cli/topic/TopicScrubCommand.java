@@ -65,7 +65,7 @@ final class TopicScrubCommand extends ClientCommand {
         return progress;
     }
 
-    /// Damage that is not listed may be in batches.
+    /// Only damage to indexes is harmless. Unlisted damage may affect batches, so it counts as unsound.
     private static boolean isSound(ScrubProgress result) {
         return result.silentBrokers().isEmpty()
                 && result.brokers().stream()

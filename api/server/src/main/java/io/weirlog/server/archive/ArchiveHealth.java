@@ -5,14 +5,14 @@ import io.weirlog.log.archive.Loss;
 import java.util.List;
 import java.util.Optional;
 
-/// What one replica's broker knows about the objects of a partition.
+/// The health of a partition's archived objects, as one replica's broker sees it.
 ///
 /// @param losses the records that cannot be read from the store, and that this broker has failed to repair
 /// @param failure why the last verification did not finish
 /// @param retentionFailure why the store has not confirmed the records that this replica wants to delete
-/// @param ageMillis since the last verification, or since this broker began to lead; 0 on a follower
-/// @param givenUpRecords the offsets in gaps
-/// @param settled false while a doubt or a repair is open
+/// @param ageMillis the time since the last verification, or since this broker began to lead; 0 on a follower
+/// @param givenUpRecords the number of offsets in gaps
+/// @param settled false while a suspected loss or a repair is pending
 public record ArchiveHealth(
         TopicPartition partition,
         boolean leads,

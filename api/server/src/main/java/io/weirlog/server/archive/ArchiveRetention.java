@@ -9,14 +9,12 @@ import java.util.OptionalLong;
 
 /// Applies `retention.ms` and `retention.bytes` to a partition's archived objects.
 ///
-/// @param bytes what is left of `retention.bytes` beside the records that are not archived yet; may be negative
+/// @param bytes `retention.bytes` minus the size of the unarchived records; may be negative
 /// @param trustedMillis the time by which records expire
 record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMillis) {
     static final ArchiveRetention NONE = new ArchiveRetention(OptionalLong.empty(), OptionalLong.empty(), 0);
 
-    /// The objects that stay.
-    ///
-    /// @param sizeBytes of all of them
+    /// The oldest retained object, and the total size of all retained objects.
     record Kept(Manifest.Entry oldest, long sizeBytes) {}
 
     /// Each record counts once, because only the part of the log after `archiveEnd` is added to the archive's size.
@@ -32,7 +30,8 @@ record ArchiveRetention(OptionalLong millis, OptionalLong bytes, long trustedMil
                 trustedMillis);
     }
 
-    /// Whether the oldest object expires. As with segments, at least `retention.bytes` stay, and never nothing.
+    /// Returns whether the oldest object expires. As with segments, retention by size keeps at least `retention.bytes`,
+    /// and at least one object.
     boolean expires(long timeMillis, long laterObjectsBytes) {
         return (millis.isPresent() && trustedMillis - timeMillis > millis.getAsLong())
                 || (bytes.isPresent() && laterObjectsBytes > 0 && laterObjectsBytes >= bytes.getAsLong());

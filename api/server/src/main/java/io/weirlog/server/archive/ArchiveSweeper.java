@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveSweeper {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveSweeper.class);
 
-    /// After so many folders in a row have failed with the store, the store is taken to be away.
+    /// The store counts as unavailable after this many consecutive folders have failed.
     private static final int FAILURES_IN_A_ROW_MAX = 10;
 
     private final ObjectStore store;
@@ -68,7 +68,7 @@ public final class ArchiveSweeper {
             return 0;
         }
         forgetDeletedTopics(floor, current);
-        // The floor alone would do, unless the controllers were put back from an older copy.
+        // The floor's heads would suffice, unless the controllers were restored from an older copy.
         var sweep = new Sweep(
                 List.of(Heads.of(floor), Heads.of(current)), Recovered.of(current), new SharedObjects(floor, current));
         var swept = floor.state().archives().sweptPrefixes().stream()
@@ -83,7 +83,8 @@ public final class ArchiveSweeper {
         return sweep.deleted;
     }
 
-    /// Their objects go once the floor has forgotten them too. The next sweep repeats a proposal that fails.
+    /// Removes the topics deleted before the floor from the metadata. Their objects are swept once the floor no longer
+    /// lists them. The next sweep retries a failed proposal.
     private void forgetDeletedTopics(MetadataImage floor, MetadataImage current) {
         if (current.state().archives().deleted().stream().anyMatch(one -> one.index() <= floor.index())) {
             var id =
@@ -112,8 +113,8 @@ public final class ArchiveSweeper {
         }
     }
 
-    /// No head names the uploads of a lost history, and their local copies may be gone. They look like expired objects,
-    /// so all objects from before a recovery stay until their topic's `retention.ms` has passed since it began.
+    /// Protects the objects from before a recovery until their topic's `retention.ms` has passed since the recovery
+    /// began. No head refers to a lost history's uploads, so they look expired, but they may be the only copy.
     private record Recovered(long versionsEnd, Set<String> archiveIds) {
         static Recovered of(MetadataImage image) {
             var history = image.history();
@@ -182,7 +183,7 @@ public final class ArchiveSweeper {
             this.roots = roots;
         }
 
-        /// @param swept the folders whose clusters need no more than the roots name
+        /// @param swept the folders that this cluster sweeps; their clusters' marks are ignored
         void cluster(String prefix, boolean isOwn, List<String> swept) throws IOException {
             var source = Manifest.Source.of(store);
             var marks = new UseMarks(store, prefix).probe(swept);

@@ -45,12 +45,12 @@ import org.slf4j.LoggerFactory;
 
 /// Runs an [UploadMachine] for each archived partition that this broker leads.
 ///
-/// One thread, the owner, decides. Partitions with work wait in one line for a bounded number of rounds, and finished
-/// rounds share one proposal. Only a running round holds a manifest or a file.
+/// The owner thread makes all decisions. Partitions with work wait in one queue, a bounded number of rounds run
+/// concurrently, and finished rounds share one proposal. Only a running round holds a manifest or a file.
 public final class ArchiveUploader {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveUploader.class);
 
-    /// The uploader's surroundings. Each of them is used by several threads.
+    /// The uploader's dependencies, which must be thread-safe.
     public record Ports(
             ObjectStore store,
             MetadataClient metadata,
@@ -107,15 +107,15 @@ public final class ArchiveUploader {
         this.uploads = uploads;
     }
 
-    /// Returns the lag of each archived partition that this broker led at the last tick. For any thread.
+    /// Returns the lag of each archived partition that this broker led at the last tick. Thread-safe.
     public List<ArchiveLag> lags() {
         return lags;
     }
 
-    /// @param end of the leader's log
+    /// @param end the leader's log end offset
     public record Flushing(TopicPartition partition, Offset end, Optional<String> obstacle) {}
 
-    /// Makes all records of these partitions due, and reports those that this broker uploads. For any thread.
+    /// Makes all records of these partitions due, and reports those that this broker uploads. Thread-safe.
     public CompletableFuture<List<Flushing>> flush(List<TopicPartition> partitions) {
         try {
             return CompletableFuture.supplyAsync(() -> flushAll(partitions), owner);
@@ -145,7 +145,7 @@ public final class ArchiveUploader {
         });
     }
 
-    /// Starts the work that is due. For the owner.
+    /// Starts the work that is due. Runs on the owner thread.
     public void tick() {
         var image = ports.image().get();
         image.archivePrefix().ifPresent(prefix -> findLed(image, prefix));
@@ -251,7 +251,7 @@ public final class ArchiveUploader {
             }
             endRound(() -> failed(one, String.valueOf(e.getMessage())));
         } catch (RuntimeException | InternalError | LinkageError e) {
-            // A page of a mapped index that cannot be read is an InternalError.
+            // An unreadable page of a memory-mapped index throws InternalError.
             LOG.debug("an upload of {} failed", one.target().partition(), e);
             endRound(() -> failed(one, e.toString()));
         }

@@ -35,8 +35,8 @@ public final class ArchiveVerifier {
     private static final int ROUNDS_MAX = 2;
     private static final int REQUESTS_MAX = 100;
 
-    /// @param intervalMillis between a leader's verifications of a partition
-    /// @param ownsFolder whether the broker has found the store to be its cluster's
+    /// @param intervalMillis the time between a leader's verifications of a partition
+    /// @param ownsFolder whether the broker has confirmed that its cluster owns the folder in the store
     public record Setup(BrokerId self, UploadConfig uploads, long intervalMillis, BooleanSupplier ownsFolder) {}
 
     /// An operator's request to verify and repair now.
@@ -45,8 +45,8 @@ public final class ArchiveVerifier {
     public record Request(
             UUID id, Predicate<TopicPartition> partitions, List<Offset> suspects, Optional<OffsetRange> givenUp) {}
 
-    /// @param metadataIndex on which the health rests
-    /// @param repairIndex of this broker's latest repair
+    /// @param metadataIndex the metadata index on which `partitions` is based
+    /// @param repairIndex the metadata index of this broker's latest repair
     public record Progress(List<ArchiveHealth> partitions, long metadataIndex, long repairIndex) {}
 
     private record Watched(ArchivedReplica replica, VerifyMachine machine) {}
@@ -77,7 +77,7 @@ public final class ArchiveVerifier {
         this.guard = new LocalCopyGuard(this, setup, ports, this.owner, this.workers);
     }
 
-    /// With so many threads, a long repair never delays local retention.
+    /// Returns the thread count that keeps a long repair from delaying local retention.
     public static int threads(UploadConfig uploads) {
         return ROUNDS_MAX + uploads.checksMax();
     }
@@ -86,17 +86,17 @@ public final class ArchiveVerifier {
         return guard;
     }
 
-    /// Returns the state at the last tick. For any thread.
+    /// Returns the state at the last tick. Thread-safe.
     public List<ArchiveHealth> health() {
         return health;
     }
 
-    /// Reports that an object was missing or damaged when this offset was read. For any thread.
+    /// Reports that an object was missing or damaged when this offset was read. Thread-safe.
     public void readFailed(TopicPartition id, Offset offset) {
         failedReads.put(id, offset);
     }
 
-    /// Starts a request unless its id is known, and returns its progress. For any thread.
+    /// Starts a request unless its id is known, and returns its progress. Thread-safe.
     public CompletableFuture<Progress> request(Request request) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -121,7 +121,7 @@ public final class ArchiveVerifier {
                 owner);
     }
 
-    /// Starts the work that is due. For the owner.
+    /// Starts the work that is due. Runs on the owner thread.
     public void tick() {
         refresh();
         boolean owns = setup.ownsFolder().getAsBoolean();
@@ -241,12 +241,12 @@ public final class ArchiveVerifier {
         });
     }
 
-    /// For the owner.
+    /// Runs on the owner thread.
     Optional<VerifyMachine> machine(TopicPartition id) {
         return Optional.ofNullable(watched.get(id)).map(Watched::machine);
     }
 
-    /// Whether a repair may need the local copy of these offsets. For the owner.
+    /// Whether a repair may need the local copy of these offsets. Runs on the owner thread.
     boolean needs(TopicPartition id, OffsetRange offsets) {
         return failedReads.containsKey(id)
                 || machine(id).filter(machine -> machine.needs(offsets)).isPresent();

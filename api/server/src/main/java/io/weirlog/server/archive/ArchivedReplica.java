@@ -46,7 +46,7 @@ record ArchivedReplica(
         return topic.archiveHead(partition.partition()).orElseThrow();
     }
 
-    /// The heads of an importing topic belong to its restore.
+    /// Returns false for an importing topic, whose heads only its restore may change.
     boolean leads() {
         return !importing && partition.leader().equals(Optional.of(self));
     }

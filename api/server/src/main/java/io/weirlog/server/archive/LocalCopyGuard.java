@@ -24,10 +24,12 @@ import org.slf4j.LoggerFactory;
 final class LocalCopyGuard implements ArchiveGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopyGuard.class);
 
-    /// The replica is woken at once, so this only has to outlast a busy disk.
+    /// How long a successful check stays valid. The replica is woken immediately, so this only has to cover a busy
+    /// disk.
     private static final long VALID_MILLIS = 10_000;
 
-    /// A check reads about so many full objects. Other partitions then get a turn, and a failure repeats no more.
+    /// The approximate number of full objects per check. The limit gives other partitions a turn, and bounds the work
+    /// repeated after a failure.
     private static final int STEP_OBJECTS = 16;
 
     private record Question(OffsetRange offsets, Runnable confirmed) {}
@@ -43,14 +45,15 @@ final class LocalCopyGuard implements ArchiveGuard {
     private final Executor workers;
     private final Map<TopicPartition, Confirmation> confirmations = new ConcurrentHashMap<>();
 
-    /// Each partition with a question is waiting, being checked or delayed. Only the owner uses these.
+    /// The pending deletion requests. Each is queued, being checked or delayed. Only the owner thread uses these
+    /// fields.
     private final Map<TopicPartition, Question> questions = new HashMap<>();
 
     private final SequencedMap<TopicPartition, Integer> waitingWithFailures = new LinkedHashMap<>();
     private final Map<TopicPartition, Delay> delayed = new LinkedHashMap<>();
     private final Map<TopicPartition, String> storeFailures = new HashMap<>();
 
-    /// The offsets whose blocks were read for an open question. Its later checks read only their footers.
+    /// The offsets whose blocks were already validated for a pending request. Later checks read only their footers.
     private final Map<TopicPartition, OffsetRange> validated = new HashMap<>();
 
     private int checks;
@@ -96,7 +99,7 @@ final class LocalCopyGuard implements ArchiveGuard {
         }
     }
 
-    /// Returns why the partition's last check did not finish. For the owner.
+    /// Returns why the partition's last check did not finish. Runs on the owner thread.
     Optional<String> failure(TopicPartition id) {
         return Optional.ofNullable(storeFailures.get(id));
     }
@@ -141,7 +144,8 @@ final class LocalCopyGuard implements ArchiveGuard {
         double share = Math.min(1, (double) STEP_OBJECTS * setup.uploads().roundBytes() / head.sizeBytes());
         long stepOffsets =
                 1 + (long) (share * (head.end().value() - head.start().value()));
-        // Each step rereads the footers of all that is not deleted yet. Growing steps keep that work linear.
+        // Each step rereads the footers of all objects whose local copy still exists. Growing steps keep that work
+        // linear.
         stepOffsets = Math.max(stepOffsets, (readEnd.value() - wanted.from().value()) / 3);
         long stepEnd = Math.max(readEnd.value(), head.start().value()) + stepOffsets;
         var offsets = OffsetRange.of(wanted.from().value(), Math.min(wanted.to().value(), stepEnd));

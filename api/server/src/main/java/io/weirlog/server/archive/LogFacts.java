@@ -10,7 +10,7 @@ import java.util.Optional;
 /// The state of a leader's log, relative to the end of its archive.
 ///
 /// @param stable the last stable offset. After an election it may be before the archive's end
-/// @param waitingBytes from the archive's end to `stable`; an estimate
+/// @param waitingBytes the estimated bytes from the archive's end to `stable`
 /// @param continuesArchive whether the log reaches the archive's end, and has the archive's epoch there
 /// @param awaitsNewerHead whether a lost history has archived the records before the log
 /// @param backup present for a compacted topic
@@ -24,7 +24,7 @@ record LogFacts(
         boolean awaitsNewerHead,
         ArchiveRetention retention,
         Optional<Backup> backup) {
-    /// @param droppedDeletesEnd compaction may have removed the tombstones before it
+    /// @param droppedDeletesEnd the offset before which compaction may have removed tombstones
     /// @param firstEpoch the leader epoch at the log's start
     record Backup(long logBytes, Offset droppedDeletesEnd, Optional<LeaderEpoch> firstEpoch) {}
 

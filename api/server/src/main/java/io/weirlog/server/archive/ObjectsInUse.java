@@ -20,7 +20,7 @@ final class ObjectsInUse {
     private final long index;
     private final Manifest.Source source;
 
-    /// The random parts of the named keys, sorted: eight bytes an object. It is read at the first use.
+    /// The sorted random parts of the referenced keys, at eight bytes per object. They are loaded on first use.
     private long @Nullable [] named;
 
     ObjectsInUse(Optional<ArchiveHead> head, long index, Manifest.Source source) {

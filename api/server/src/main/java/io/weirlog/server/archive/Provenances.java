@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class Provenances {
     private Provenances() {}
 
-    /// @param log of a replica whose records are those of the archive
+    /// @param log a replica's log whose records match the archive
     public static Provenance of(TopicImage topic, int partition, Optional<PartitionLog> log) {
         var origin = topic.archive().origin().filter(known -> !known.folders().isEmpty());
         var archiveIds = Stream.concat(

@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class StoredHeads {
     private StoredHeads() {}
 
-    /// Returns nothing if the manifest lists no record from `startMin` on.
+    /// Returns empty if the manifest lists no record from `startMin` on.
     public static Optional<ArchiveHead> of(String manifestKey, Offset startMin, long version, Manifest.Source source)
             throws IOException {
         var manifest = source.read(manifestKey);

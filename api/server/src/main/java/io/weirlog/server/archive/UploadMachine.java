@@ -83,9 +83,9 @@ final class UploadMachine {
         return roundIfDue(head, log, hasExpired(head, log.retention()), now);
     }
 
-    /// The archive can only go on without its records. They have expired if the log begins within the backlog,
-    /// because this replica has applied the former retention. A later start means lost files or outdated metadata,
-    /// and then retention or an operator must give the records up.
+    /// Handles a log that starts after the archive's end, where uploads can continue only by dropping the archived
+    /// records. If the log starts within the backlog, those records have expired under the former retention. A
+    /// later start means lost files or outdated metadata, so retention or an operator must delete them first.
     private Optional<Work> nextAfterGap(ArchiveHead head, ArchiveHead empty, LogFacts log, Now now) {
         if (head.contents().isEmpty()
                 || !log.start().isAfter(head.backlogEnd())
@@ -135,7 +135,7 @@ final class UploadMachine {
         return backup.droppedDeletesEnd().isAfter(head.end());
     }
 
-    /// The footers of a small log may outweigh its batches, and must not cause one new upload after another.
+    /// Allows some slack, because a small log's footers may outweigh its batches and would cause endless re-uploads.
     private boolean isBloated(ArchiveHead head, LogFacts.Backup backup) {
         return head.sizeBytes() > 2 * backup.logBytes() + Math.min(config.blockBytes(), 4096);
     }
@@ -147,7 +147,7 @@ final class UploadMachine {
                 .isPresent();
     }
 
-    /// Every round applies retention, so one for retention alone waits an interval after the last.
+    /// Every round applies retention, so a retention-only round waits one interval after the previous round.
     private Optional<Work> roundIfDue(ArchiveHead head, LogFacts log, boolean hasExpired, Now now) {
         boolean hasRecords = log.stable().isAfter(head.end());
         if ((hasRecords && (log.waitingBytes() >= config.roundBytes() || behindMillis(now) >= config.intervalMillis()))
@@ -200,7 +200,7 @@ final class UploadMachine {
                 .orElse(config.intervalMillis());
     }
 
-    /// Has the backup of a compacted topic uploaded anew while its head has this version.
+    /// Requests a full re-upload of a compacted topic's backup, as long as its head has this version.
     void renew(long version) {
         damagedVersion = version;
     }

@@ -13,10 +13,10 @@ import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Writes everything that the next head names: objects first, then full pages, then the manifest (A3).
+/// Writes everything that the next head refers to: objects first, then full pages, then the manifest (A3).
 ///
-/// A round of a tiered topic uploads one object. That of a compacted topic goes on until it has all that the cleaner
-/// may have seen, because a key whose old value was removed needs its new one.
+/// A round of a tiered topic uploads one object. A round of a compacted topic continues until it covers all records
+/// that the cleaner may have seen, because a key whose old value was removed needs its new one.
 final class UploadRound {
     /// A partition in one leader epoch, and its folder in the store.
     record Target(TopicPartition partition, LeaderEpoch epoch, String folder, boolean compacted) {}
@@ -35,7 +35,8 @@ final class UploadRound {
     private Manifest manifest = Manifest.EMPTY;
     private Offset end;
 
-    /// A new backup has no value that these dropped tombstones had deleted.
+    /// Tombstones dropped before this offset do not matter, because a new backup has none of the values that they
+    /// deleted.
     private Offset harmlessDeletesEnd = Offset.ZERO;
 
     UploadRound(UploadConfig config, ArchiveUploader.Ports ports, Target target, ArchiveHead base) {

@@ -17,22 +17,23 @@ import java.util.TreeSet;
 /// | Event | Next round |
 /// |---|---|
 /// | a leader has not verified for an interval, or not since its start | at once |
-/// | a doubt, a request, or another broker's repair | at once |
-/// | a round finds the first losses | a leader's at once. It looks again, and repairs |
-/// | an upload overtakes the repair | a leader's at once, while uploads pause |
+/// | a suspected loss, a request, or another broker's repair | at once |
+/// | a round finds the first losses | at once on a leader, which checks again and repairs |
+/// | an upload overtakes the repair | at once on a leader, while uploads pause |
 /// | a repair is committed | after the uploads have had a turn. It reads the new objects |
 /// | losses remain, or the store fails | after a delay that doubles |
 final class VerifyMachine {
     private static final int SUSPECTS_MAX = 2 * VerifyRound.LOSSES_MAX;
     private static final long RETRY_MILLIS_MAX = 600_000;
 
-    /// A follower leaves so many rounds to the leader, which usually has the same records.
+    /// A follower waits this many rounds for a repair by the leader, which usually has the same records.
     private static final int FOLLOWER_WAIT_ROUNDS = 3;
 
-    /// A request waits for so many rounds, about a minute, for a compacted topic's new backup or a follower's repair.
+    /// A request waits for this many rounds, about a minute, for a compacted topic's new backup or a follower's repair.
     private static final int REQUEST_WAIT_ROUNDS = 9;
 
-    /// A store that hides objects, and a follower that has their records, get so long before uploads pass a hole.
+    /// How long uploads wait before they skip a hole. Meanwhile the objects may reappear, or a follower may repair
+    /// them.
     private static final long HOLE_WAIT_MILLIS = 600_000;
 
     /// @param suspects offsets whose objects are read in full
@@ -78,7 +79,7 @@ final class VerifyMachine {
         this.retry = new Backoff(uploads.retry().firstMillis(), Math.min(intervalMillis, RETRY_MILLIS_MAX));
     }
 
-    /// Takes the partition's present state.
+    /// Updates the machine with the partition's current state.
     void observe(ArchiveHead current, boolean isLeader, boolean isCompacted, long nowMillis) {
         if (isLeader && !leads && nowMillis >= regularMillis) {
             ageStartMillis = nowMillis;
@@ -92,7 +93,7 @@ final class VerifyMachine {
         head = Optional.of(current);
     }
 
-    /// An ordinary upload heals nothing, and a busy partition has one every few seconds.
+    /// Ignores ordinary uploads, which repair nothing and change a busy partition's head every few seconds.
     private boolean mayHaveHealed(ArchiveHead former, ArchiveHead current) {
         return (current.start().isAfter(former.start())
                         && !current.start().isBefore(found.getFirst().offsets().to()))
@@ -107,7 +108,7 @@ final class VerifyMachine {
         settled = false;
     }
 
-    /// Readers meet a known loss again and again.
+    /// Ignores known losses, which readers report repeatedly.
     void readFailed(Offset offset) {
         if (!isLost(OffsetRange.at(offset)) && !suspects.contains(offset)) {
             doubt(List.of(offset));
@@ -119,7 +120,7 @@ final class VerifyMachine {
         doubted |= failure.isPresent();
     }
 
-    /// @param givenUp holds until this request is settled
+    /// @param givenUp the offsets whose loss the operator accepts, until this request is settled
     void request(Collection<Offset> offsets, Optional<OffsetRange> givenUp) {
         doubt(offsets);
         fruitlessRounds = 0;
@@ -154,7 +155,7 @@ final class VerifyMachine {
         return new Task(head.orElseThrow(), List.copyOf(suspects), repairs, isolates, consent.filter(_ -> leads));
     }
 
-    /// Takes the findings of a round that has not changed the head.
+    /// Records the findings of a round that has not changed the head.
     void verified(Task task, VerifyRound.Result result, long nowMillis) {
         take(task, result, nowMillis);
         if (found.isEmpty()) {
@@ -175,7 +176,7 @@ final class VerifyMachine {
         }
     }
 
-    /// Takes the findings of a round whose repair the quorum has accepted at `index`.
+    /// Records the findings of a round whose repair the quorum has accepted at `index`.
     void repaired(Task task, VerifyRound.Result result, long index, long nowMillis) {
         take(task, result, nowMillis);
         unrepaired = result.unrepaired();
@@ -215,7 +216,7 @@ final class VerifyMachine {
         renewalVersion = ArchiveHead.NO_VERSION;
         ageStartMillis = nowMillis;
         regularMillis = nowMillis + intervalMillis;
-        // A listing shows no flipped bit, so a loss stays a suspect until it was read whole.
+        // A listing cannot reveal corruption, so a lost object stays suspect until it has been read in full.
         if (!doubted) {
             task.suspects().stream()
                     .filter(offset -> !isLost(OffsetRange.at(offset)))

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Compares one head with the store, and writes what a repaired head names. It blocks.
+/// Compares one head with the store, and writes the objects for a repaired head. It blocks.
 ///
 /// A repair drops an object only for a new one with the same records, or with an operator's consent. So a store that
 /// merely hides an object costs an upload at most (A9).
@@ -31,8 +31,8 @@ final class VerifyRound {
     /// A longer repair is committed in parts, so that new records are uploaded in between.
     private static final int OBJECTS_MAX = 64;
 
-    /// @param unrepaired the records that the store lacks also with the repaired head
-    /// @param givenUp the new gaps of that head
+    /// @param unrepaired the records that are still missing after the repair
+    /// @param givenUp the new gaps of the repaired head
     record Result(
             List<Loss> found,
             List<Loss> unrepaired,

@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A broker's part in a recovery: it notices metadata that went back, reports its logs, and confirms that it has set
+/// A broker's part in a recovery: it detects rolled-back metadata, reports its logs, and confirms that it has set
 /// discarded ones aside.
 public final class BrokerRecovery implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRecovery.class);
@@ -61,7 +61,7 @@ public final class BrokerRecovery implements MetadataListener {
     /// The last index at which this broker had nothing left to do.
     private volatile long settledIndex;
 
-    /// @param executor may be blocked
+    /// @param executor runs blocking tasks
     public BrokerRecovery(
             BrokerId self,
             MetadataFeed feed,

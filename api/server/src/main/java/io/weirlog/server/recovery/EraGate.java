@@ -26,7 +26,7 @@ public final class EraGate implements Submitter {
     private long term;
     private CompletableFuture<Boolean> begun = CompletableFuture.completedFuture(false);
 
-    /// @param quorum makes one attempt with this node's own member
+    /// @param quorum submits a command once, through this node's own quorum member
     public EraGate(Supplier<QuorumRole> role, Submitter quorum, Supplier<MetadataImage> metadata) {
         this.role = role;
         this.quorum = quorum;

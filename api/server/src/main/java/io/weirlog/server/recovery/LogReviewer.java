@@ -47,7 +47,7 @@ public final class LogReviewer implements AutoCloseable {
     }
 
     private void tick() {
-        // An idle controller needs its era too, to tell the heartbeats of another history.
+        // An idle controller also needs an era, to recognise heartbeats from another history.
         var _ = quorum.open();
         var image = metadata.get();
         if (!image.history().hasHadRecovery() || !(role.get() instanceof QuorumRole.Active)) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prepares a sweep of the adopted backups. Their checkpoints go once the adoption is `archive.keep.ms` old. Their
-/// objects go one sweep later, so that a restore from one of those checkpoints can finish.
+/// Prepares a sweep of the adopted backups. Their checkpoints are deleted once the adoption is `archive.keep.ms` old.
+/// Their objects are deleted one sweep later, so that a restore from one of those checkpoints can finish.
 final class AdoptedBackups {
     private static final Logger LOG = LoggerFactory.getLogger(AdoptedBackups.class);
 

@@ -195,7 +195,8 @@ final class Adoption {
         }
     }
 
-    /// Only the manifests relate two histories of one topic, or a topic whose restore was not recorded to its source.
+    /// Compares manifests, which are the only link between two histories of a topic, or between a source and an
+    /// unrecorded restore.
     private void compareHistories(TopicImage own, TopicImage source) throws IOException {
         for (var entry : source.archive().heads().entrySet()) {
             var head = own.archiveHead(entry.getKey());

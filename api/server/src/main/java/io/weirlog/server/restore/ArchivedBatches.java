@@ -32,7 +32,7 @@ public final class ArchivedBatches {
     @FunctionalInterface
     public interface Visitor {
         /// @param batch valid only during the call
-        /// @param startOffset records before it were deleted
+        /// @param startOffset the offset before which records were deleted
         void visit(int partition, RecordBatch batch, long startOffset) throws IOException, MalformedBatchException;
 
         /// Returns whether a block is left out unread.

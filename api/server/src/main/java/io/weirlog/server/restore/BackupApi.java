@@ -34,18 +34,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// `weirlog.v1.BackupService`.
+/// Implements `weirlog.v1.BackupService`.
 public final class BackupApi {
     private static final long TURN_WAIT_SECONDS = 10;
 
     private final Optional<BackupContext> context;
     private final Executor executor;
 
-    /// A restore or an adoption holds the metadata of another cluster in the heap.
+    /// Only one restore or adoption runs at a time, because each holds another cluster's metadata in the heap.
     private final Semaphore turn = new Semaphore(1, true);
 
     /// @param context absent without an archive
-    /// @param executor may be blocked
+    /// @param executor runs blocking tasks
     public BackupApi(Optional<BackupContext> context, Executor executor) {
         this.context = context;
         this.executor = executor;

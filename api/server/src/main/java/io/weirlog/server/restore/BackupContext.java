@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// The parts of a broker that checkpoints and restores use.
 ///
-/// @param services the broker's own, without checks of rights and without quotas
+/// @param services a channel to this broker that bypasses authorization and quotas
 public record BackupContext(
         ArchiveConfig config,
         ObjectStore store,

@@ -7,8 +7,8 @@ import java.util.Optional;
 /// A defect that the verification of a backup has found.
 ///
 /// @param isWarning whether the backup counts as sound despite it
-/// @param key of the object; empty if it is unknown
-/// @param records that cannot be read as the checkpoint lists them
+/// @param key the object's key, or empty if it is unknown
+/// @param records the records that cannot be read as the checkpoint lists them
 public record BackupFinding(boolean isWarning, String key, String problem, Optional<Records> records) {
     public record Records(String topic, boolean isDeleted, TopicPartition partition, OffsetRange offsets) {
         public long startOffset() {

@@ -31,7 +31,7 @@ record BackupFolder(ObjectStore store, String name) {
     /// Finds a backup by its name, or the only one with checkpoints that has this cluster id. Adopted ones come last.
     ///
     /// @param wanted empty for any cluster id
-    /// @param own is found only by its name
+    /// @param own this cluster's backup, which matches only by name
     static BackupFolder find(ObjectStore store, String wanted, Optional<String> own) throws IOException {
         var known = new ArrayList<String>();
         var bare = new ArrayList<BackupFolder>();
@@ -111,7 +111,7 @@ record BackupFolder(ObjectStore store, String name) {
         return Optional.empty();
     }
 
-    /// Returns nothing for a checkpoint that is damaged, or was deleted since the listing.
+    /// Returns empty for a checkpoint that is damaged, or was deleted since the listing.
     Optional<Checkpoint> read(CheckpointKey key, Consumer<String> notes) throws IOException {
         try {
             return Optional.of(Checkpoint.decode(key, store.readAll(key.text(), Checkpoint.BYTES_MAX)));
@@ -139,7 +139,8 @@ record BackupFolder(ObjectStore store, String name) {
         return OwnerNotes.read(store, name).successor();
     }
 
-    /// Keeps all sweeps from the objects that the folder's checkpoints can name, because another cluster reads them.
+    /// Protects the objects that this folder's checkpoints can refer to from all sweeps, because another cluster reads
+    /// them.
     void markUsedBy(String backup) throws IOException {
         var keys = checkpoints();
         marks().put(backup, keys.isEmpty() ? Long.MAX_VALUE : keys.getLast().index() + 1);

@@ -35,7 +35,7 @@ public final class BackupVerification {
     public interface Listener {
         void found(BackupFinding finding);
 
-        /// Reports further objects with records as done, whether they are sound or not.
+        /// Reports the number and size of newly checked record objects, whether intact or not.
         default void checked(long objects, long bytes) {}
     }
 

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 /// magic "WLCP" | version i32 = 1 | CRC32C of the body, i32 | body: CheckpointRecord
 /// ```
 ///
-/// @param body without its readers
+/// @param body the checkpoint's record without its readers
 record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> readers) {
     static final int BYTES_MAX = 256 << 20;
 
@@ -34,7 +34,7 @@ record Checkpoint(CheckpointKey key, CheckpointRecord body, List<PackedReader> r
 
     /// Adds the settled positions and the landmarks, which build on the previous checkpoint.
     ///
-    /// @param keys of the existing checkpoints
+    /// @param keys the keys of the existing checkpoints
     Checkpoint continuing(
             Optional<Checkpoint> previous, List<CheckpointKey> keys, List<CheckpointEnd> lagging, MetadataImage image) {
         var positions = SettledPositions.next(previous, readers, lagging, image, key.millis());

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /// Chooses among a cluster's checkpoints. All lists have the oldest first.
 final class CheckpointRetention {
-    /// The floor advances in so many steps during `archive.keep.ms`.
+    /// The floor advances in this many steps during `archive.keep.ms`.
     static final int STEPS = 4;
 
     /// A restore falls back on an earlier checkpoint if the newest is damaged.
@@ -28,8 +28,8 @@ final class CheckpointRetention {
 
     /// Returns the newest checkpoint that is at least `keepMillis` old. Sweeps spare its objects and all later ones.
     ///
-    /// The search ends at the first young checkpoint, because a later one can only look old by a wrong clock. It
-    /// passes those from the future, which would otherwise stop all deletions.
+    /// The search ends at the first young checkpoint, because only a wrong clock can make a later one look old. It
+    /// skips checkpoints dated in the future, which would otherwise stop all deletions.
     static Optional<CheckpointKey> floor(List<CheckpointKey> keys, long nowMillis, long keepMillis) {
         return keys.stream()
                 .filter(key -> key.millis() <= nowMillis)

@@ -46,7 +46,7 @@ public final class Checkpointer implements AutoCloseable {
 
     private volatile long currentMillis = System.currentTimeMillis();
 
-    /// Only the sweeper's thread uses it.
+    /// Only the sweeper thread uses this field.
     private long nextSweepNanos = System.nanoTime();
 
     /// Deletes the objects that neither the floor nor later metadata name.
@@ -93,7 +93,7 @@ public final class Checkpointer implements AutoCloseable {
                 var all = Stream.concat(keys.stream(), Stream.of(written.key()))
                         .sorted(Comparator.comparing(CheckpointKey::text))
                         .toList();
-                // A restore takes the last one, which is not the new one if the metadata index has gone back.
+                // A restore uses the last checkpoint in key order, which is not the new one after a metadata rollback.
                 currentMillis = all.getLast().millis();
                 prune(all, written, trustedMillis.getAsLong());
             }
@@ -102,7 +102,7 @@ public final class Checkpointer implements AutoCloseable {
         }
     }
 
-    /// @param keys of the existing checkpoints
+    /// @param keys the keys of the existing checkpoints
     static CheckpointKey write(BackupContext context, List<CheckpointKey> keys) throws IOException {
         return upload(context, keys).key();
     }

@@ -108,7 +108,7 @@ final class ClusterCalls {
         return call(method, request, _ -> Stream.empty());
     }
 
-    /// @param problems of the parts of a response; a part without one has the default instance
+    /// @param problems extracts the problem of each part of a response; a successful part has the default instance
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Function<R, Stream<Problem>> problems) {
         return retry(() -> {
             var response = ClientCalls.blockingUnaryCall(
@@ -123,7 +123,7 @@ final class ClusterCalls {
         });
     }
 
-    /// Returns nothing if the call is refused for the reason `absent`.
+    /// Returns empty if the call is refused for one of the reasons in `absent`.
     <Q, R> Optional<R> find(MethodDescriptor<Q, R> method, Q request, Set<ErrorReason> absent) {
         try {
             return Optional.of(call(method, request));

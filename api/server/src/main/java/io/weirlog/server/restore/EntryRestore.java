@@ -23,7 +23,7 @@ record EntryRestore(ClusterCalls calls, RestoreSource source, MetadataImage clus
         return new EntryRestore(calls, source, cluster, new MissingEntries(source.image(), cluster, progress));
     }
 
-    /// A failure here ends the restore, because a missing rule that denies would expose records.
+    /// A failure here ends the restore, because a missing deny rule would expose records.
     void restoreRights() {
         if (source.repeated(cluster).isEmpty()) {
             record(new RestoreStep.Begun(source.backup().name(), source.checkpointMillis()));
@@ -34,7 +34,7 @@ record EntryRestore(ClusterCalls calls, RestoreSource source, MetadataImage clus
         entries.rights().forEach(this::add);
     }
 
-    /// Returns the failures, which a repetition tries again.
+    /// Restores quotas and settings, and returns the failures. Repeating the restore retries them.
     List<String> restoreLimits() {
         var failures = new ArrayList<String>();
         entries.quotas().forEach(quota -> attempt("a quota", () -> add(quota), failures));

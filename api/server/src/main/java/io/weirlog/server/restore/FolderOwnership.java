@@ -29,13 +29,14 @@ import org.slf4j.LoggerFactory;
 /// Decides whether this broker's history of the metadata owns the cluster's folder (A8, ADR 41). Thread-safe.
 ///
 /// A broker writes a note with its position before its first write in each era. So an older copy of the cluster finds a
-/// position that it will never have, however far its index advances. A folder that was found taken stays so.
+/// position that it will never have, however far its index advances. Once another owner is detected, that verdict is
+/// permanent.
 public final class FolderOwnership {
     private static final Logger LOG = LoggerFactory.getLogger(FolderOwnership.class);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
     private static final long WAIT_SECONDS_MAX = 30;
 
-    /// @param store without a guard
+    /// @param store the store without ownership checks
     /// @param caughtUp completes once `image` has all committed metadata
     public record Ports(
             ObjectStore store,
@@ -70,7 +71,7 @@ public final class FolderOwnership {
     /// The folder whose newest checkpoint has been compared. A history that begins later is found by its notes.
     private volatile String compared = "";
 
-    /// @param interval between two checks
+    /// @param interval the time between two checks
     public FolderOwnership(Ports ports, BrokerId self, Duration keep, Duration interval) {
         this.ports = ports;
         this.self = self;
@@ -133,7 +134,7 @@ public final class FolderOwnership {
         }
     }
 
-    /// Asks the store, and fails unless this broker may write and delete.
+    /// Checks the folder's owner in the store, and fails unless this broker may write and delete.
     void check() throws IOException {
         refresh();
         var conflict = conflict();
@@ -202,7 +203,7 @@ public final class FolderOwnership {
 
     private boolean isOtherHistory(BackupFolder folder, OwnerNotes found) throws IOException {
         if (!isOwner()) {
-            // The wrong store has no notes and no checkpoints either.
+            // Verify the marker, because a wrong store would also have no notes and no checkpoints.
             ports.marker().verify();
         }
         var keys = compared.equals(folder.name()) ? List.<CheckpointKey>of() : folder.checkpoints();
@@ -210,7 +211,7 @@ public final class FolderOwnership {
         if (containsAll.test(ports.image().get())) {
             return false;
         }
-        // This broker may only lag behind the writer.
+        // This broker may simply lag behind the writer.
         catchUp();
         return !containsAll.test(ports.image().get());
     }
@@ -225,7 +226,7 @@ public final class FolderOwnership {
     private void confirm(String folder, OwnerNotes found) throws IOException {
         if (found.writers().stream()
                 .anyMatch(note -> ports.image().get().broker(note.broker()).isEmpty())) {
-            // This broker may only have missed a registration.
+            // This broker may simply have missed a registration.
             catchUp();
         }
         var image = ports.image().get();

@@ -62,8 +62,8 @@ record FolderVerification(BackupFolder folder, Consumer<BackupFinding> findings)
 
     /// Reads the checkpoints, newest first. The newest sound one names the earlier ones that should exist.
     ///
-    /// @param keys of one listing
-    /// @param unread needs no reading, unless it is that newest one
+    /// @param keys the checkpoint keys from one listing
+    /// @param unread selects the checkpoints to skip; the newest sound one is always read
     void checkCheckpoints(List<CheckpointKey> keys, Predicate<CheckpointKey> unread) throws IOException {
         boolean compared = false;
         for (var key : keys.reversed()) {

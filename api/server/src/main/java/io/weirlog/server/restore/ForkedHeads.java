@@ -16,9 +16,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /// Shortens the newer heads whose last records contradict the log. If the other history has deleted the log's front,
 /// only such a head still has the records that both histories share. It blocks.
 ///
-/// @param nextFolder gets the new manifests
+/// @param nextFolder the folder for the new manifests
 record ForkedHeads(NewerHeads search, String nextFolder) {
-    /// Returns the taken heads, and the other ones up to the start of their logs.
+    /// Returns the `taken` heads, plus the remaining heads truncated at their log start offsets.
     List<NewerHeads.Found> addTo(List<NewerHeads.Found> taken, List<NewerHeads.Found> all) {
         var whole = Set.copyOf(taken);
         var forked = all.stream().filter(found -> !whole.contains(found)).toList();

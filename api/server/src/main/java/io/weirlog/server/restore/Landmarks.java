@@ -16,7 +16,7 @@ final class Landmarks {
 
     private Landmarks() {}
 
-    /// @param keys of the existing checkpoints
+    /// @param keys the keys of the existing checkpoints
     static List<CheckpointLandmark> after(
             Checkpoint previous, List<CheckpointKey> keys, MetadataImage image, long nowMillis) {
         var existing = keys.stream().map(CheckpointKey::text).collect(Collectors.toSet());
@@ -62,8 +62,8 @@ final class Landmarks {
         return is.archive().heads().isEmpty() || after.millis() < before.millis() || after.bytes() < before.bytes();
     }
 
-    /// Returns whether a start has moved although its records were neither old nor many. This also notices a retention
-    /// that was lowered and raised again between two checkpoints.
+    /// Returns whether an archive's start offset advanced although no retention limit was reached. This also notices a
+    /// retention that was lowered and raised again between two checkpoints.
     private static boolean wasCut(TopicImage was, TopicImage is, long nowMillis) {
         var limits = RetentionLimits.of(is.configs());
         return was.archive().heads().entrySet().stream()

@@ -34,7 +34,7 @@ public final class MarkWatch {
         this.searchInterval = searchInterval;
     }
 
-    /// Returns one sentence for each forgotten mark. For any thread.
+    /// Returns one sentence for each forgotten mark. Thread-safe.
     public List<String> notices() {
         return forgotten.stream()
                 .map(mark -> "The cluster " + mark.user()

@@ -82,7 +82,7 @@ final class MissingEntries {
         settings.keySet().removeIf(key -> !isMissing(fingerprint("setting", key), ownSettings.containsKey(key)));
     }
 
-    /// A token ends with its user, and a self-issued one also when the user's password changes.
+    /// A token is revoked when its user is deleted. A self-issued token is also revoked by a password change.
     private void addTokens(AccessImage old, AccessImage own) {
         for (var token : old.tokens()) {
             var user = own.user(token.user());
@@ -163,7 +163,7 @@ final class MissingEntries {
         return settings;
     }
 
-    /// Returns the changes in an order in which nobody ever has more rights than at the end.
+    /// Returns the changes in an order that never temporarily grants extra rights.
     List<Change> rights() {
         return rights;
     }

@@ -53,8 +53,8 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
 
     private static final long FETCH_WAIT_MILLIS = 5_000;
 
-    /// @param head with the version of the one that it would replace
-    /// @param earlier counts if the log contradicts `head`, as after an unclean election
+    /// @param head the newer head, with the version of the head that it would replace
+    /// @param earlier the fallback if the log contradicts `head`, as after an unclean election
     record Found(
             TopicPartition id,
             String topic,
@@ -83,7 +83,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         return TopicConfigs.effective(topic.configs()).isTiered() && !RestoredTopics.isImporting(topic);
     }
 
-    /// @param versionsEnd uploads from this version on are this history's own
+    /// @param versionsEnd the first version that belongs to this history's own uploads
     List<Found> find(long versionsEnd) {
         var ids = image.topics().stream()
                 .filter(topic -> versionsEnd > 0 && isSearched(topic))
@@ -247,7 +247,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                 .getOffset();
     }
 
-    /// Returns nothing if the log begins later, because the other history has deleted the local copy.
+    /// Returns empty if the log begins later, because the other history has deleted the local copy.
     Optional<ByteBuffer> localBatch(Found found, long offset) throws MalformedBatchException {
         var request = FetchRequest.newBuilder()
                 .setForm(RecordForm.RECORD_FORM_BATCHES)

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 record NextFolder(BackupFolder old, MetadataImage image, String name) {
     private static final Logger LOG = LoggerFactory.getLogger(NextFolder.class);
 
-    /// The name follows from an era, so a repetition finds the folder of an interrupted run. The marks of an abandoned
-    /// folder would keep objects for ever.
+    /// The name is derived from an era, so a repeated run finds the folder of an interrupted run. The marks of an
+    /// abandoned folder would keep objects for ever.
     static NextFolder of(BackupFolder old, MetadataImage image) throws IOException {
         var users = old.users();
         var eras = image.history().eras();

@@ -25,7 +25,7 @@ record PackedReader(ByteString bytes) {
         return byTitle;
     }
 
-    /// Replaces each position with a function of it and of this reader's position in an earlier checkpoint.
+    /// Combines each position with this reader's position in an earlier checkpoint.
     PackedReader combinedWith(
             Map<String, PackedReader> earlier,
             BiFunction<CheckpointPosition, Optional<CheckpointPosition>, CheckpointPosition> combine) {

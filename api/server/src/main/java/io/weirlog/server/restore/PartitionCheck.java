@@ -40,7 +40,7 @@ final class PartitionCheck {
     private final ManifestDraft draft;
     private final List<ArchivedObject> objects;
 
-    /// By their ends, so that an object or a block counts once.
+    /// The losses, keyed by end offset so that each object or block counts once.
     private final NavigableMap<Offset, Loss> losses = new TreeMap<>();
 
     /// The losses inside objects whose footers are sound.
@@ -163,7 +163,7 @@ final class PartitionCheck {
         return draft.write(newKey);
     }
 
-    /// @param writtenEnd where the original ended, if that is known
+    /// @param writtenEnd the original partition's end offset, if known
     RestoredPartition describe(int partition, RetentionLimits retention, Optional<Offset> writtenEnd, long nowMillis) {
         var result = RestoredPartition.newBuilder()
                 .setPartition(partition)

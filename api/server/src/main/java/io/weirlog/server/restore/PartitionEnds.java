@@ -34,7 +34,7 @@ final class PartitionEnds {
 
     private PartitionEnds() {}
 
-    /// Returns the ends that lie after their heads. Blocks.
+    /// Returns the end offsets of the partitions that are ahead of their archive. Blocks.
     static List<CheckpointEnd> lagging(Channel services, MetadataImage image) {
         var ends = new ArrayList<CheckpointEnd>();
         var byLeader = new TreeMap<BrokerId, List<ListOffsetsPartition>>();

@@ -61,10 +61,10 @@ final class ReaderRestore {
         topics = positions(whole).keySet().stream().map(Place::topic).distinct().toList();
     }
 
-    /// Goes back to the positions of an earlier checkpoint, where these are lower.
+    /// Rewinds to the positions of an earlier checkpoint, where these are lower.
     ///
     /// @param choice picks the target from an earlier position, which the reader may lack
-    /// @return whether a position has gone back to the start
+    /// @return whether a position was rewound to the start
     boolean lowerTo(Map<String, PackedReader> earlier, UnaryOperator<Optional<CheckpointPosition>> choice) {
         long atStart = positionsAtStart();
         packed = packed.combinedWith(
@@ -128,7 +128,8 @@ final class ReaderRestore {
         return isPending();
     }
 
-    /// Members would read the new topic before its offsets are back, from where their reset policy says.
+    /// Fails if the group has members, which would apply their reset policy to the new topic before its offsets are
+    /// restored.
     void requireNoMembers() {
         var request = DescribeGroupRequest.newBuilder()
                 .setGroupId(reader.getName())
@@ -152,7 +153,7 @@ final class ReaderRestore {
                     .setAnyGroupId(true);
             for (var entry : chunk) {
                 var place = entry.getKey();
-                // A leader epoch is left out: the offset may have been lowered into another one.
+                // Omit the leader epoch, because a lowered offset may belong to an earlier epoch.
                 request.addOffsetsBuilder()
                         .setTopic(place.topic.name())
                         .setTopicId(Uuids.bytes(place.topic.id()))
@@ -206,8 +207,8 @@ final class ReaderRestore {
                         .build());
     }
 
-    /// Restores who answers for the dead letters of the pending topics. No job of these can die before the restore
-    /// ends.
+    /// Restores the users whose rights authorize the dead letters of the pending topics. These topics produce no dead
+    /// letters before the restore ends.
     ///
     /// @param withRights whether the users' rights are restored too. Otherwise only their names count.
     void restoreConfigurers(int featureLevel, boolean withRights) {

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Takes the readers of a lost cluster back to the newest positions whose results are restored. They may repeat work,
-/// but skip none. No checkpoint knows where a reader writes, so each archived partition counts for every reader.
+/// Rewinds a lost cluster's groups and queues to the newest positions whose output was restored. They may repeat work,
+/// but skip none. A checkpoint does not record where a reader writes, so every archived partition is considered.
 final class ReaderRewind {
     private final RestoreSource source;
     private final List<ReaderRestore> readers;

@@ -150,7 +150,7 @@ final class ReaderSurvey {
                 .setName(name)
                 .setQueueSettings(queue.getSettings())
                 .addAllQueueTopics(queue.getSummary().getTopicsList());
-        // Only a coordinator at feature level 4 keeps the books, and knows this request.
+        // Only a coordinator at feature level 4 reports `gone_by` and supports this request.
         if (queue.getSummary().getFigures().hasGoneBy()
                 && !queue.getSettings().getDeadTopic().isEmpty()) {
             var request = ChangeQueueRequest.newBuilder()

@@ -129,7 +129,7 @@ record RestorePlan(
         }
     }
 
-    /// Examines each partition of some pending topics. A store that stays away ends the restore.
+    /// Examines each partition of some pending topics. The restore fails if the store stays unavailable.
     void examine(Predicate<TopicPlan> chosen, ObjIntConsumer<TopicRestore> step) {
         record Part(TopicRestore topic, int partition) {}
         var parts = pending().stream()

@@ -29,7 +29,7 @@ final class RestoreRun {
     private final Optional<Deadline> deadline;
     private final Consumer<RestoreResponse> responses;
 
-    // The run's monitor guards these two and the responses.
+    // The run's monitor guards these two fields and the responses.
     private final RestoreProgress.Builder progress = RestoreProgress.newBuilder();
     private long reportedNanos = System.nanoTime() - PROGRESS_NANOS;
 
@@ -156,9 +156,9 @@ final class RestoreRun {
         ClusterCalls.concurrently(plan.readers(), reader -> !reader.isQueue() && reader.attempt(reader::commit));
     }
 
-    /// This cluster's sweep spares the objects of a checkpoint while that or an older one exists, and those of a
-    /// restored topic from its creation on. The two times must overlap (A4). Otherwise the new topic is deleted,
-    /// because a repetition would finish it.
+    /// A sweep spares a checkpoint's objects while that checkpoint or an older one exists, and a restored topic's
+    /// objects from its creation on. These two periods must overlap (A4). If they do not, the new topic is deleted,
+    /// because a repeated restore would otherwise finish it.
     private void requireCheckpoint(RestorePlan plan) {
         var source = plan.source();
         if (!source.undeletes()
@@ -178,7 +178,7 @@ final class RestoreRun {
         }
     }
 
-    /// The readers of this cluster's own topics still have their results.
+    /// A restore from this cluster's own backup needs no rewind, because the readers' output still exists.
     private void rewindReaders(RestorePlan plan) {
         if (!plan.source().isOwn() && !plan.readers().isEmpty()) {
             calls.retry(() -> {

@@ -24,10 +24,10 @@ import java.util.function.Consumer;
 
 /// The checkpoint and the topics that a request names. Finding them only reads the store.
 ///
-/// @param keys of the backup's checkpoints, up to the chosen one
+/// @param keys the keys of the backup's checkpoints, up to the chosen one
 /// @param checkpoint absent for a deleted topic of a cluster without checkpoints
-/// @param image the checkpoint's metadata; the current ones for a deleted topic of this cluster
-/// @param laggingEnds of the partitions that had more records than the archive
+/// @param image the checkpoint's metadata; the current metadata for a deleted topic of this cluster
+/// @param laggingEnds the end offsets of the partitions that had more records than the archive
 record RestoreSource(
         RestoreRequest request,
         BackupFolder backup,
@@ -174,7 +174,7 @@ record RestoreSource(
         return request.getTopic().isEmpty();
     }
 
-    /// Returns whether a deleted topic comes back as the metadata keep it, rather than from a checkpoint.
+    /// Returns whether a deleted topic is restored from the current metadata, rather than from a checkpoint.
     boolean undeletes() {
         return isOwn && !request.hasAt();
     }
@@ -208,7 +208,7 @@ record RestoreSource(
         return List.of(undeletes() ? deleted() : BackupTopics.require(image, request.getTopic()));
     }
 
-    /// A restored topic takes over the heads of the deleted one, so a repeated restore finds only the former.
+    /// A restored topic takes over the heads of the deleted one, so a repeated restore finds only the restored topic.
     private TopicImage deleted() {
         var heir = image.topic(targetName(request))
                 .or(() -> image.topics().stream()

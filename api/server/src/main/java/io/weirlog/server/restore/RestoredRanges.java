@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.LongStream;
 
-/// The offsets that the examined partitions of one topic have and lack. Thread-safe.
+/// The restored and missing offset ranges of one topic's examined partitions. Thread-safe.
 final class RestoredRanges {
     private final Map<Integer, RestoredPartition> partitions = new ConcurrentSkipListMap<>();
 

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 
-/// Carries from checkpoint to checkpoint the positions whose results are archived, however far uploads lag.
+/// Tracks, across checkpoints, the reader positions whose output is archived, however far uploads lag.
 ///
-/// A reader writes its results before it commits. So they lie before the partitions' ends at any later moment. The
-/// positions of one moment are *pending* until the archive has reached these ends. Then they are *settled*, and the
+/// A reader writes its output before it commits, so that output lies before the partitions' ends at any later moment.
+/// The positions of one moment are *pending* until the archive has reached these ends. Then they are *settled*, and the
 /// current ones become pending.
 record SettledPositions(CheckpointEnds ends, List<PackedReader> readers) {
-    /// @param lagging was collected after `readers`
+    /// @param lagging the partitions' end offsets, which must be collected after `readers`
     static SettledPositions next(
             Optional<Checkpoint> previous,
             List<PackedReader> readers,

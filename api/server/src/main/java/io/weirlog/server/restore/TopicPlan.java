@@ -33,7 +33,7 @@ record TopicPlan(
         String name,
         Optional<TopicImage> existing,
         TopicId id) {
-    /// The old cluster went on after its last checkpoint. Its clients may know later epochs and producer ids.
+    /// The old cluster kept running after its last checkpoint. Its clients may know later epochs and producer ids.
     private static final int EPOCH_GAP = 100_000;
 
     private static final long PRODUCER_ID_GAP = 1L << 32;
@@ -152,7 +152,7 @@ record TopicPlan(
             configs.remove(TopicConfigs.RETENTION_QUEUE);
         }
         if (!isRecorded()) {
-            // Below feature level 4 the controllers refuse it.
+            // Below feature level 4 the controllers refuse this config.
             configs.remove(TopicConfigs.ONCE_COMPACTED);
         }
         configs.putAll(from.request().getConfigsMap());

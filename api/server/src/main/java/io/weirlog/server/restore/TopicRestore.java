@@ -129,7 +129,7 @@ final class TopicRestore {
     /// Checks a partition of the created topic, and gives it a manifest in its own folder. The source's cluster deletes
     /// a manifest soon after its next upload.
     void takeOver(int partition, LongConsumer progress, BooleanSupplier hasTime) {
-        // The time for reading must not use up the patience for a refused commit.
+        // A new head counts as progress, so that slow reading does not use up the time for retrying a refused commit.
         var headsSeen = ConcurrentHashMap.<Long>newKeySet();
         calls.retry(
                 () -> {
@@ -151,7 +151,7 @@ final class TopicRestore {
                 headsSeen::size);
     }
 
-    /// The copy validates each block itself, so the objects are read before it only to find all losses.
+    /// Copying validates each block anyway. The objects are read beforehand only to find all losses.
     void prepareCopy(int partition, LongConsumer progress) {
         var check = check(partition, head(plan.heads(), partition));
         if (readsObjects() || check.hasLosses()) {
@@ -263,7 +263,7 @@ final class TopicRestore {
         }
     }
 
-    /// The store may be a copy that is still incomplete, so only an operator gives records up.
+    /// The store may be a copy that is still incomplete, so only an operator may accept a loss.
     void failIfDamaged() {
         partitions.values().stream()
                 .filter(one -> !one.getDamage().isEmpty() && !plan.acceptsLoss())

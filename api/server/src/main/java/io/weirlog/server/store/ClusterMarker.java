@@ -39,7 +39,7 @@ public final class ClusterMarker {
     private volatile boolean found;
     private volatile Optional<StoreFailure> failure = Optional.empty();
 
-    // Only the thread that calls tick uses these two.
+    // Only the thread that calls tick uses these two fields.
     private boolean candidateMayExist;
     private Instant probed = Instant.EPOCH;
 

@@ -7,11 +7,11 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Refuses to use a store that lacks the cluster's marker. Otherwise a leader would commit objects that no other
-/// broker can read, and all replicas would delete their copies.
+/// Refuses to use a store that lacks the cluster's marker. Otherwise a leader would commit objects that no other broker
+/// can read, and all replicas would delete their copies.
 ///
 /// @param owner guards writes and deletions
-/// @param verifiesEachTime true for a folder, which can be unmounted at any time and is cheap to ask
+/// @param verifiesEachTime true for a folder, which can be unmounted at any time and is cheap to check
 public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner, boolean verifiesEachTime)
         implements ObjectStore {
     private static final Pattern UPLOAD = Pattern.compile("[^/]+/(checkpoints|topics)/");
@@ -26,7 +26,7 @@ public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner,
     public void put(String key, Body body) throws IOException {
         requireOwner();
         if (UPLOAD.matcher(key).lookingAt() && !key.startsWith(marker.folder() + "/")) {
-            // A checkpoint that began before the move would become the newest one of the other history.
+            // A checkpoint that began before the folder changed would become the other history's newest checkpoint.
             throw new StoreException(StoreException.Kind.RETRIABLE, "the cluster has moved to another folder");
         }
         store.put(key, body);
@@ -49,7 +49,7 @@ public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner,
             return store.get(key, position, bytesMax, sink);
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.MISSING) {
-                // An object is not lost if this is the wrong store.
+                // Verify the marker, so that a wrong store is not mistaken for a lost object.
                 marker.verifyForReading();
             }
             throw e;

@@ -72,8 +72,8 @@ public final class MeteredStore implements ObjectStore {
         });
     }
 
-    /// Returns the failure of an operation whose latest request failed. Each operation counts apart, because a policy
-    /// may allow reads and deny writes.
+    /// Returns the failure of an operation whose latest request failed. Each operation is tracked separately, because a
+    /// policy may allow reads and deny writes.
     public Optional<StoreFailure> failure() {
         return Stream.of(puts, gets, lists, deletes)
                 .flatMap(operation -> operation.failure().stream())

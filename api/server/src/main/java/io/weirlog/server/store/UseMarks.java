@@ -44,7 +44,7 @@ public record UseMarks(ObjectStore store, String folder) {
         return OwnerNotes.text(end == Long.MAX_VALUE ? "all" : end + " " + end);
     }
 
-    /// The copy goes first, so that [#renew] does not bring the mark back.
+    /// The copy is deleted first, so that [#renew] does not bring the mark back.
     public void release(String user) throws IOException {
         store.delete(copyKey(user));
         store.delete(key(user));
