@@ -29,8 +29,8 @@ public final class BalanceBench {
     private static final int PARTITIONS_PER_TOPIC = 100;
     private static final double TOLERANCE = 0.05;
 
-    /// @param filled the first so many brokers have replicas
-    /// @param staying the first so many stay
+    /// @param filled the number of brokers that initially have replicas
+    /// @param staying the number of brokers that remain
     /// @param tilt above 1, brokers with low ids have more replicas
     private record Case(String name, int filled, int staying, double tilt) {}
 

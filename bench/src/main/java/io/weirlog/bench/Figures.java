@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/// Collects what was measured and prints medians, and their ratios to the peer's.
+/// Collects measurements, and prints their medians and their ratios to the peer's.
 public final class Figures {
     private static final double WHOLE_FROM = 100;
 
@@ -18,7 +18,7 @@ public final class Figures {
     private final boolean byRounds;
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
 
-    /// @param peer to whose figures the others' are compared
+    /// @param peer the contender that serves as the baseline
     public Figures(List<String> contenders, String peer) {
         this(contenders, peer, false);
     }
@@ -29,8 +29,8 @@ public final class Figures {
         this.byRounds = byRounds;
     }
 
-    /// For differences that are smaller than those between rounds: ratios are [RoundRatios]. Each contender adds
-    /// one value to each row in each round.
+    /// Uses [RoundRatios], which resolve differences smaller than the noise between rounds. Each contender adds one
+    /// value to each row in each round.
     public static Figures comparedByRounds(List<String> contenders, String peer) {
         return new Figures(contenders, peer, true);
     }
@@ -48,8 +48,7 @@ public final class Figures {
                 .add(value);
     }
 
-    /// A row for each figure: the median of each contender, beside the peer's as a multiple of it; with the smallest
-    /// and the largest where there are several.
+    /// Prints one row per figure, with each contender's median, its ratio to the peer's, and the range of the samples.
     public void print(PrintStream out) {
         out.println("| | " + String.join(" | ", contenders) + " |");
         out.println("|---" + "|---".repeat(contenders.size()) + "|");
@@ -93,7 +92,7 @@ public final class Figures {
                 : OptionalDouble.of(byRounds ? RoundRatios.of(values, peers).median() : median(values) / median(peers));
     }
 
-    /// Empty if it was not measured.
+    /// Returns the median, or empty if the figure was not measured.
     public OptionalDouble median(String row, String contender) {
         var values = values(row, contender);
         return values.isEmpty() ? OptionalDouble.empty() : OptionalDouble.of(median(values));

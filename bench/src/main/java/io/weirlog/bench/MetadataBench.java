@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/// The metadata machine with 100,000 partitions on 30 brokers: what it takes in memory and on disk, how long its
-/// snapshots take, and how many changes of partitions it applies. No disk and no network: what a voter computes.
+/// Measures the metadata machine with 100,000 partitions on 30 brokers: its heap, the size and time of snapshots, and
+/// the rate of partition changes. It does no disk or network I/O.
 public final class MetadataBench {
     private static final int TOPICS = 1_000;
     private static final int PARTITIONS_PER_TOPIC = 100;

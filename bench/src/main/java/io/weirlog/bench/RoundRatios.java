@@ -10,13 +10,13 @@ import java.util.stream.IntStream;
 /// The interval says how much more rounds could change. It does not cover what differs between two starts of the
 /// same program, such as the decisions of its compiler.
 record RoundRatios(double median, double low, double high, int rounds) {
-    /// With fewer, even the range of all ratios holds the true median less often.
+    /// With fewer rounds, even the full range of ratios gives less than 95 % confidence.
     private static final int INTERVAL_ROUNDS_MIN = 6;
-    /// Of the normal distribution, for 95 %.
+    /// The z-score for 95 % confidence.
     private static final double DEVIATIONS = 1.96;
 
     /// @param values one for each round, at least one
-    /// @param peers of the same rounds
+    /// @param peers the peer's values in the same rounds
     static RoundRatios of(List<Double> values, List<Double> peers) {
         if (values.size() != peers.size()) {
             throw new IllegalArgumentException(values.size() + " rounds beside " + peers.size());
@@ -26,7 +26,7 @@ record RoundRatios(double median, double low, double high, int rounds) {
                 .sorted()
                 .toArray();
         var count = sorted.length;
-        // How many ratios lie below the true median is binomial, whatever their distribution is.
+        // The number of ratios below the true median is binomial, whatever their distribution.
         var outside = (int) Math.max(0, (count - 1 - DEVIATIONS * Math.sqrt(count)) / 2);
         return new RoundRatios(
                 (sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[outside], sorted[count - 1 - outside], count);

@@ -40,8 +40,8 @@ import org.HdrHistogram.Recorder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// What it costs to make many partitions durable at once: the same number of small appends is always under way,
-/// spread over more and more partitions; each acknowledgement sends the next append.
+/// Measures the cost of syncing many partitions. A fixed number of small appends is in flight over a growing number of
+/// partitions, and each acknowledgement triggers the next append.
 @Command(name = "sync-cost", description = "What durability costs over many partitions.")
 public final class SyncCost extends Benchmark {
     private static final BrokerId SELF = new BrokerId(1);

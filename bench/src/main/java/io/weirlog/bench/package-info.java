@@ -1,4 +1,4 @@
-/// Load runs: how fast a node is, and what it costs on either side.
+/// Benchmarks of a node's speed, and of the resource use of nodes and clients.
 @NullMarked
 package io.weirlog.bench;
 

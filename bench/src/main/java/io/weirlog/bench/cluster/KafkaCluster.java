@@ -19,7 +19,7 @@ public final class KafkaCluster implements Cluster {
     private final Admin admin;
     private final KafkaProducer<byte[], byte[]> producer;
 
-    /// @param settings of the brokers
+    /// @param settings the brokers' settings
     public KafkaCluster(Path folder, int count, Map<String, String> settings) throws IOException, InterruptedException {
         nodes = new KafkaNodes(folder, count, settings);
         nodes.startAll();

@@ -32,12 +32,12 @@ public final class KafkaNodes extends Nodes {
         this(folder, nodes, Map.of());
     }
 
-    /// @param settings of all nodes, beside those by which they find each other
+    /// @param settings additional settings for all nodes
     public KafkaNodes(Path folder, int nodes, Map<String, String> settings) throws IOException {
         this(folder, nodes, settings, "1g");
     }
 
-    /// @param heap as the JVM's options state a size
+    /// @param heap the heap size in JVM notation, such as `1g`
     public KafkaNodes(Path folder, int nodes, Map<String, String> settings, String heap) throws IOException {
         super(folder, nodes);
         this.heap = heap;

@@ -44,7 +44,7 @@ public final class NodeProcess {
         return command;
     }
 
-    /// Waits for a line that begins so.
+    /// Waits for an output line with this prefix.
     public void awaitLine(String beginning, long secondsMax) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
         while (Files.readAllLines(output).stream().noneMatch(line -> line.startsWith(beginning))) {
@@ -61,7 +61,7 @@ public final class NodeProcess {
         }
     }
 
-    /// SIGTERM, and waits for the end.
+    /// Sends SIGTERM, and waits for the process to exit.
     public void terminate() throws InterruptedException {
         process.destroy();
         if (!process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
@@ -69,17 +69,15 @@ public final class NodeProcess {
         }
     }
 
-    /// SIGKILL; does not wait.
+    /// Sends SIGKILL without waiting.
     public void kill() {
         process.destroyForcibly();
     }
 
-    /// SIGSTOP.
     public void pause() throws IOException, InterruptedException {
         signal("STOP");
     }
 
-    /// SIGCONT.
     public void resume() throws IOException, InterruptedException {
         signal("CONT");
     }
@@ -91,17 +89,16 @@ public final class NodeProcess {
         }
     }
 
-    /// Processor time that it has used so far; zero once it has ended.
+    /// Returns the process's CPU time, or zero once it has exited.
     public Duration cpu() {
         return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /// Where Linux tells of it.
     Path procFolder() {
         return Path.of("/proc", Long.toString(process.pid()));
     }
 
-    /// Memory of the machine that it holds, in bytes.
+    /// Returns the resident set size.
     public long residentBytes() throws IOException {
         for (var line : Files.readAllLines(procFolder().resolve("status"))) {
             if (line.startsWith("VmRSS:")) {
@@ -111,7 +108,7 @@ public final class NodeProcess {
         throw new IOException("no VmRSS of process " + process.pid());
     }
 
-    /// Bytes of the heap that are in use after a full collection, which this call sets off.
+    /// Triggers a full garbage collection, and returns the heap bytes still in use.
     public long liveHeapBytes() throws IOException, InterruptedException {
         var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         var histogram = new ProcessBuilder(jcmd, Long.toString(process.pid()), "GC.class_histogram").start();

@@ -30,7 +30,7 @@ public abstract class Nodes implements AutoCloseable {
     /// Starts a node that was stopped or killed.
     public abstract void start(int id) throws IOException, InterruptedException;
 
-    /// Where clients reach a node.
+    /// Returns a node's client address.
     public abstract String address(int id);
 
     /// The addresses of all nodes, separated by commas.
@@ -42,7 +42,7 @@ public abstract class Nodes implements AutoCloseable {
         return count;
     }
 
-    /// Where all of them keep their data.
+    /// Returns the parent of the nodes' data directories.
     final Path folder() {
         return folder;
     }
@@ -55,7 +55,7 @@ public abstract class Nodes implements AutoCloseable {
         return Optional.ofNullable(running.get(id)).orElseThrow();
     }
 
-    /// Processor time that all have used so far.
+    /// Returns the total CPU time of the running nodes.
     public final Duration cpu() {
         return running.values().stream().map(NodeProcess::cpu).reduce(Duration.ZERO, Duration::plus);
     }

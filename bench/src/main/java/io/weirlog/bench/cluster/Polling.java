@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Waits for something that happens in another process.
 ///
-/// @param pauseMillis between two looks
+/// @param pauseMillis the polling interval
 public record Polling(long secondsMax, long pauseMillis) {
     public interface Condition<E extends Exception> {
         boolean holds() throws E, InterruptedException;

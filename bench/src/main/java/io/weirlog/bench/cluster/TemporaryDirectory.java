@@ -19,7 +19,7 @@ public record TemporaryDirectory(Path path) implements AutoCloseable {
         return in(Optional.empty());
     }
 
-    /// @param parent empty: the usual place of temporary files
+    /// @param parent the parent directory, or empty for the system's temporary directory
     public static TemporaryDirectory in(Optional<Path> parent) throws IOException {
         var place = parent.orElse(Path.of(System.getProperty("java.io.tmpdir")));
         return new TemporaryDirectory(Files.createTempDirectory(place.toAbsolutePath(), "weirlog-bench"));

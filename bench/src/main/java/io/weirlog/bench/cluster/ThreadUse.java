@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What each thread of a cluster's nodes has used up to one moment, as Linux counts it.
+/// A snapshot of the CPU time and context switches of each thread of a cluster's nodes, read from `/proc`.
 public final class ThreadUse {
     private final Map<Path, Counted> threads = new HashMap<>();
 
-    /// @param switches how often it left a processor, to wait or because another thread was let in
+    /// @param switches the number of voluntary and involuntary context switches
     public record Use(long cpuNanos, long switches) {
         public static final Use NONE = new Use(0, 0);
 
@@ -25,7 +25,7 @@ public final class ThreadUse {
         }
     }
 
-    /// @param kind its name without the numbers that tell the threads of a pool apart
+    /// @param kind the thread's name without its number in the pool
     private record Counted(String kind, Use use) {}
 
     private ThreadUse() {}
@@ -60,7 +60,7 @@ public final class ThreadUse {
         }
     }
 
-    /// By kind of thread, over all nodes. Threads that have ended meanwhile are missing.
+    /// Returns the usage since an earlier snapshot by kind of thread, summed over all nodes. Ended threads are omitted.
     public SortedMap<String, Use> since(ThreadUse earlier) {
         var used = new TreeMap<String, Use>();
         threads.forEach((thread, now) -> {

@@ -15,7 +15,7 @@ public final class WeirlogCluster implements Cluster {
     private final WeirlogClient client;
     private final Producer producer;
 
-    /// @param durability the class of the topics
+    /// @param durability the topics' `durability` config
     public WeirlogCluster(Path folder, int count, String durability) throws IOException, InterruptedException {
         this.durability = durability;
         nodes = WeirlogNodes.started(folder, count, Map.of(), WeirlogNodes.Extras.NONE);

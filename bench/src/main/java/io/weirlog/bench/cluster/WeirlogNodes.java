@@ -18,7 +18,7 @@ public final class WeirlogNodes extends Nodes {
     private static final long READY_SECONDS_MAX = 300;
 
     private static final int PORTS_EACH = 4;
-    /// Among the options of the JVM: the folder `deploy/target/weirlog` of another checkout, whose program is run.
+    /// This JVM option selects another checkout's `deploy/target/weirlog` as the program to run.
     private static final Pattern OTHER_BUILD = Pattern.compile("-Dweirlog\\.build=(\\S+)");
 
     private final List<String> roles;
@@ -26,16 +26,16 @@ public final class WeirlogNodes extends Nodes {
     private final Extras extras;
     private final List<Integer> ports;
 
-    /// What not every benchmark needs.
+    /// Optional node settings.
     ///
     /// @param kafkaPort whether Kafka's clients are served, too
-    /// @param javaOptions beside those that all nodes have, separated by spaces
+    /// @param javaOptions additional JVM options, separated by spaces
     public record Extras(boolean kafkaPort, String javaOptions) {
         public static final Extras NONE = new Extras(false, "");
     }
 
-    /// @param roles of each node, from 1 on: `controller`, `broker` or `controller,broker`
-    /// @param settings of all nodes, beside those by which they find each other
+    /// @param roles each node's roles, starting with node 1: `controller`, `broker` or `controller,broker`
+    /// @param settings additional settings for all nodes
     public WeirlogNodes(Path folder, List<String> roles, Map<String, String> settings) throws IOException {
         this(folder, roles, settings, Extras.NONE);
     }
@@ -49,7 +49,7 @@ public final class WeirlogNodes extends Nodes {
         this.ports = Ports.free(PORTS_EACH * roles.size());
     }
 
-    /// So many nodes, each a controller and a broker, that are ready.
+    /// Starts `count` nodes, each a controller and a broker, and waits until they are ready.
     public static WeirlogNodes started(Path folder, int count, Map<String, String> settings, Extras extras)
             throws IOException, InterruptedException {
         var nodes = new WeirlogNodes(folder, Collections.nCopies(count, "controller,broker"), settings, extras);
@@ -73,8 +73,8 @@ public final class WeirlogNodes extends Nodes {
         return Path.of(System.getProperty("weirlog.launcher", "weirlog"));
     }
 
-    /// The build that this run belongs to, whatever the launcher would think of its age. A training in the
-    /// background would disturb the measurement.
+    /// Makes the launcher use this run's build, even if it looks outdated. Training runs first, because in the
+    /// background it would disturb the measurement.
     private static Map<String, String> home() {
         return Map.of(
                 "WEIRLOG_HOME",
@@ -147,7 +147,7 @@ public final class WeirlogNodes extends Nodes {
         return "127.0.0.1:" + port(id, 0);
     }
 
-    /// Where Kafka's clients reach the nodes.
+    /// Returns the comma-separated addresses of the Kafka ports.
     public String kafkaAddresses() {
         return IntStream.rangeClosed(1, roles.size())
                 .mapToObj(id -> "127.0.0.1:" + port(id, 3))
@@ -159,7 +159,7 @@ public final class WeirlogNodes extends Nodes {
         return Optional.ofNullable(settings.get("tls.ca")).map(Path::of);
     }
 
-    /// SIGTERM, and waits for the end.
+    /// Sends SIGTERM, and waits for the node to exit.
     public void terminate(int id) throws InterruptedException {
         process(id).terminate();
     }

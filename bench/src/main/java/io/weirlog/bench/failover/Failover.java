@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Kills the active controller of a quorum of real processes again and again. Counted from the kill to the moment at
-/// which the next one has answered a command: elected, its log applied, and that command committed.
+/// Repeatedly kills the active controller of a quorum of real processes. It measures the time until the successor
+/// answers a command, which includes the election, applying the log and one commit.
 @Command(
         name = "bench/failover",
         description = "Measure how soon after kill -9 of the active controller, or of a broker, others take over.")
@@ -90,7 +90,7 @@ final class Failover extends Benchmark {
         }
     }
 
-    /// The next answer of another voter than `except`.
+    /// Waits for the next answer from a voter other than `except`.
     private VoterProcess.Event awaitAnswer(int except) throws InterruptedException, IOException {
         while (true) {
             var event = next();
@@ -100,7 +100,7 @@ final class Failover extends Benchmark {
         }
     }
 
-    /// So that the next kill finds a full quorum.
+    /// Waits until the voter follows the leader, so that the next kill hits a full quorum.
     private void awaitFollowing(int voter) throws InterruptedException, IOException {
         while (true) {
             var event = next();

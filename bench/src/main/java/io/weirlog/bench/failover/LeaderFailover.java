@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Kills a broker that leads all partitions, again and again. Counted from the kill to the moment at which the other
-/// broker shows that it leads them all. The controller, node 1, is a process of its own and lives on.
+/// Repeatedly kills the broker that leads all partitions, and measures the time until the other broker reports that it
+/// leads them all. The controller, node 1, is a separate process and keeps running.
 final class LeaderFailover {
     private static final int FIRST = 2;
     private static final int SECOND = 3;
@@ -93,7 +93,7 @@ final class LeaderFailover {
         }
     }
 
-    /// Until both are in sync everywhere.
+    /// Waits until both brokers are in sync for all partitions.
     private static void awaitWell(WeirlogNodes nodes, int through) throws InterruptedException, IOException {
         try (var client = client(nodes.address(through))) {
             try {

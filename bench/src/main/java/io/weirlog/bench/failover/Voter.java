@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.UUID;
 
-/// The process that is killed: a voter that says on standard output what it is. When it becomes active it puts one
-/// command to the metadata, as its first client would.
+/// The process that is killed: a voter that prints its role on standard output. When it becomes active it proposes one
+/// command, as its first client would.
 final class Voter {
     static final String ANSWERED = "answered";
     static final String FOLLOWING = "following";
@@ -48,7 +48,7 @@ final class Voter {
     private static void roleChanged(MetadataQuorum quorum, QuorumRole role) {
         switch (role) {
             case QuorumRole.Active _ -> {
-                // Refused, for there is no such topic; but committed and answered.
+                // The topic does not exist, so the command is rejected, but it is still committed and answered.
                 var command = new MetadataCommand.DeleteTopic(
                         new RequestId(UUID.randomUUID()), new TopicRef.ById(new TopicId(UUID.randomUUID())));
                 var _ = quorum.client().propose(command).thenRun(() -> System.out.println(ANSWERED));

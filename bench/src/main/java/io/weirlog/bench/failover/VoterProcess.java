@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/// One voter in a process of its own; what it says becomes events, stamped on arrival.
+/// A voter's process. Its output lines become events, timestamped on arrival.
 final class VoterProcess {
     private static final long KILL_SECONDS_MAX = 20;
 
     private final Process process;
 
-    /// @param kind a word of [Voter]
-    /// @param nanos when it was heard
+    /// @param kind a line that [Voter] prints
+    /// @param nanos the line's arrival time
     record Event(int voter, String kind, long nanos) {}
 
     private VoterProcess(Process process) {
@@ -45,7 +45,7 @@ final class VoterProcess {
         }
     }
 
-    /// SIGKILL; returns when the process is gone.
+    /// Sends SIGKILL, and waits for the process to exit.
     void kill() {
         process.destroyForcibly();
         try {

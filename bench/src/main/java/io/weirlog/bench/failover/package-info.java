@@ -1,4 +1,4 @@
-/// How soon the metadata have an active controller again: see `bench/failover --help`.
+/// Measures controller and leader failover: see `bench/failover --help`.
 @NullMarked
 package io.weirlog.bench.failover;
 

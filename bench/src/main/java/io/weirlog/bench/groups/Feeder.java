@@ -3,7 +3,7 @@ package io.weirlog.bench.groups;
 import io.weirlog.bench.cluster.Cluster;
 import java.util.concurrent.TimeUnit;
 
-/// Writes a record to each partition again and again, which carries the time at which it was written.
+/// Periodically writes a timestamped record to each partition.
 final class Feeder implements AutoCloseable {
     static final long INTERVAL_MILLIS = 100;
 
@@ -23,7 +23,7 @@ final class Feeder implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
             }
         } catch (InterruptedException e) {
-            // The end.
+            // The feeder was closed.
         }
     }
 

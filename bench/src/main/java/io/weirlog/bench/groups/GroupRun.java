@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// Measures one cluster's groups.
 final class GroupRun {
     private static final long STABLE_SECONDS_MAX = 120;
-    /// After all is read again: what moves late moves in this time.
+    /// The extra wait after consumption resumes, so that late reassignments are counted.
     private static final long SETTLE_MILLIS = 2_000;
 
     private final String name;
@@ -33,7 +33,7 @@ final class GroupRun {
         }
     }
 
-    /// @param folder for what processes print
+    /// @param folder the directory for the processes' output
     /// @param stops whether members are stopped (SIGSTOP) instead of killed
     GroupRun(String name, Cluster cluster, Size size, Path folder, Figures figures, boolean stops) {
         this.name = name;
@@ -44,7 +44,7 @@ final class GroupRun {
         this.stops = stops;
     }
 
-    /// One member after the other is killed; the others go on.
+    /// Kills one member at a time while the others keep consuming.
     void kills(int kills) throws Exception {
         cluster.createTopic("killed", size.partitions());
         var ownership = new Ownership(size.partitions());
@@ -75,7 +75,7 @@ final class GroupRun {
         }
     }
 
-    /// Tells it at once, too: a run takes minutes.
+    /// Records a figure, and prints it immediately because a run takes minutes.
     private void add(String row, double value) {
         System.err.printf(Locale.ROOT, "%s: %s %.2f%n", name, row, value);
         figures.add(row, name, value);

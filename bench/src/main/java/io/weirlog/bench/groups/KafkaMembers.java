@@ -64,7 +64,7 @@ final class KafkaMembers implements Members {
             listener.assigned(numbers(partitions));
         }
 
-        /// What is let go of because the member ends is not lost to it.
+        /// Partitions revoked by the member's own shutdown do not count as lost.
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
             if (!stopped) {

@@ -6,25 +6,25 @@ import java.util.Collection;
 
 /// Makes members of consumer groups of one topic.
 interface Members extends AutoCloseable {
-    /// How a member joins.
+    /// A member's settings for joining a group.
     ///
-    /// @param instance of a static member; empty for one that is not
+    /// @param instance the instance id of a static member, or empty for a dynamic one
     record Joining(String group, String instance, String topic, Duration session) {}
 
     /// A member that reads from the ends of its partitions on.
     interface Member extends AutoCloseable {
-        /// Stops without leaving the group if it is static; else it leaves.
+        /// Stops the member. Only a dynamic member leaves its group.
         @Override
         void close();
     }
 
-    /// What a member is told. Calls may come from any thread, of one member one after the other.
+    /// Receives a member's events. Calls may come from any thread, but are sequential for each member.
     interface Listener {
         void assigned(Collection<Integer> partitions);
 
         void lost(Collection<Integer> partitions);
 
-        /// @param stampNanos what the record says
+        /// @param stampNanos the send time stored in the record
         void received(int partition, long stampNanos);
 
         void failed(String why);
@@ -43,8 +43,8 @@ interface Members extends AutoCloseable {
         return value.getLong();
     }
 
-    /// @param name `kafka` or another
-    /// @param addresses where the cluster is reached
+    /// @param name the contender: `kafka`, or any other name for Weirlog
+    /// @param addresses the cluster's bootstrap addresses
     static Members of(String name, String addresses) {
         return name.equals(Groups.KAFKA) ? new KafkaMembers(addresses) : new WeirlogMembers(addresses);
     }

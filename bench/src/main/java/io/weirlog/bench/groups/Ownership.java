@@ -9,8 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Who of a group has which partition, as the members of this process say, and when what was read last had been
-/// written.
+/// Tracks each partition's owner, as this process's members report it, and the send time of its last consumed record.
 final class Ownership {
     private static final long LOOK_AGAIN_MILLIS = 5;
 
@@ -59,7 +58,7 @@ final class Ownership {
         };
     }
 
-    /// Forgets what a member had: it has ended.
+    /// Forgets the partitions of a member that has ended.
     synchronized void ended(String member) {
         owners.values().removeIf(member::equals);
     }
@@ -68,7 +67,7 @@ final class Ownership {
         return new TreeMap<>(owners);
     }
 
-    /// How many partitions members had to let go of so far.
+    /// Returns the number of partitions revoked so far.
     synchronized int lost() {
         return lost;
     }
@@ -77,14 +76,14 @@ final class Ownership {
         return owners.values().stream().filter(member::equals).count() == share;
     }
 
-    /// Whether each of so many members has the same share.
+    /// Returns whether exactly `members` members own `share` partitions each.
     synchronized boolean isEven(int members, int share) {
         Map<String, Integer> shares = new TreeMap<>();
         owners.values().forEach(member -> shares.merge(member, 1, Integer::sum));
         return shares.size() == members && shares.values().stream().allMatch(one -> one == share);
     }
 
-    /// Whether of all partitions records have been read that were written at this time or later.
+    /// Returns whether every partition has delivered a record written at or after this time.
     boolean isReadSince(long nanos) {
         return unreadSince(nanos).isEmpty();
     }
@@ -99,7 +98,7 @@ final class Ownership {
         return unread;
     }
 
-    /// Returns the seconds that it took.
+    /// Waits for the condition, and returns the elapsed seconds.
     double await(String what, long secondsMax, BooleanSupplier condition) throws InterruptedException {
         var began = System.nanoTime();
         while (!condition.getAsBoolean()) {

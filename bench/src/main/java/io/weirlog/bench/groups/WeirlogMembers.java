@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Members that are a Consume stream each, through generated stubs, on a connection of their own; by turns to all
+/// Creates members through generated stubs. Each is a Consume stream on its own connection, spread round-robin over the
 /// nodes.
 final class WeirlogMembers implements Members {
     private final List<String> addresses;

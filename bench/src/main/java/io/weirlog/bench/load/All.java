@@ -36,7 +36,7 @@ public final class All extends Benchmark {
     private static final int SMALL_RECORDS_PART = 4;
 
     private static final int RATE = 1_000;
-    /// Two processors have time left at this rate.
+    /// This rate does not saturate two processors.
     private static final int LOW_RATE = 200;
 
     private static final List<Integer> CURVE_RATES = List.of(LOW_RATE, RATE, 5_000, 25_000);
@@ -46,7 +46,7 @@ public final class All extends Benchmark {
     private static final Duration TRANSACTIONS = Duration.ofSeconds(1);
 
     private static final int WARM_UP_SECONDS = 60;
-    /// Clusters that serve one case get less, so that the case ends within ten minutes.
+    /// Clusters that serve one case get a shorter warm-up, so that the case ends within ten minutes.
     private static final int SHORT_WARM_UP_SECONDS = 35;
 
     private static final String PRODUCE_RATE = "produce 1024 B, records/s";

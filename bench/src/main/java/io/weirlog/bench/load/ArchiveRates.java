@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// The cases of `bench/archive` that have Kafka beside them. Round 0 of each warms the JVMs up.
+/// The cases of `bench/archive` that compare with Kafka. Round 0 of each warms the JVMs up.
 ///
-/// @param store Weirlog's
+/// @param store Weirlog's archive directory
 record ArchiveRates(TieredCluster weirlog, TieredCluster kafka, Path store, int rounds) {
     private static final String PLAIN = "without";
     private static final String UPLOADING = "while uploading";

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
-/// Reads on a thread of its own, and measures from the time that each record carries to the one at which it is read.
+/// Consumes records on its own thread, and measures the latency from each record's embedded send time.
 final class Arrivals {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final long MISSING_SECONDS_MAX = 60;
@@ -18,13 +18,13 @@ final class Arrivals {
     private volatile boolean stopped;
     private volatile String failure = "";
 
-    /// @param countedFromNanos what was due before is read and not measured
+    /// @param countedFromNanos records scheduled before this time are read but not measured
     Arrivals(Contender.Reader reader, long countedFromNanos) {
         this.countedFromNanos = countedFromNanos;
         thread = Thread.ofPlatform().daemon().name("arrivals").start(() -> read(reader));
     }
 
-    /// A copy of a value that begins with this time.
+    /// Returns a copy of the value with the time in its first eight bytes.
     static byte[] stamped(byte[] value, long nanos) {
         var stamped = value.clone();
         ByteBuffer.wrap(stamped).putLong(nanos);
@@ -49,7 +49,7 @@ final class Arrivals {
         arrived.incrementAndGet();
     }
 
-    /// Waits until so many have been read, and stops reading.
+    /// Waits until `count` records have been read, and stops reading.
     ///
     /// @return latencies in microseconds
     Histogram await(long count) throws InterruptedException {

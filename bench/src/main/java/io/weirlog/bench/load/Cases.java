@@ -12,18 +12,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
-/// What is measured of a cluster under load.
+/// The measurements of a cluster under load.
 ///
-/// @param nodes and replicas of each partition
+/// @param nodes the number of nodes, which is also the replication factor
 record Cases(Figures figures, int nodes, int partitions, String acks, Compression compression, boolean idempotent) {
     private static final List<Duration> COMMIT_INTERVALS = List.of(Duration.ofMillis(100), Duration.ofSeconds(1));
     private static final String CPU_EACH = "CPU µs per node and record";
     private static final String SWITCHES_EACH = "context switches per node and record";
 
-    /// Threads that use less than one part in so many are not listed.
+    /// Threads that use less than the total divided by this number are not listed.
     private static final int THREADS_TOLD_FROM = 50;
 
-    /// Of what was written. One costs a node a few ticks of the clock that counts its processor time.
+    /// How often the written records are read. A single pass costs a node only a few CPU clock ticks, too few to
+    /// measure.
     private static final int READINGS = 3;
 
     private static final int FULL_BATCH_BYTES = 256 * 1024;
@@ -39,9 +40,10 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
     private static final Duration DEFAULT_LINGER = Duration.ofMillis(5);
-    /// Of a transaction that is not measured: a new producer takes its memory, and its connections speed up.
+    /// The length of an unmeasured first transaction, during which a new producer allocates memory and warms its
+    /// connections.
     private static final Duration TRANSACTION_LEAD = Duration.ofMillis(20);
-    /// Long enough for nothing to be left of the transaction before.
+    /// This pause lets the previous transaction finish completely.
     private static final Duration COMMIT_APART = Duration.ofMillis(50);
 
     Writing writing(Duration linger, int batchBytes) {
@@ -68,10 +70,10 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         contender.nodes().awaitGone(topic);
     }
 
-    /// Sends small and large requests of each kind, in turns, until the time is over. Three nodes on two
-    /// processors need minutes until their code is compiled, and the compiler takes a third of them meanwhile.
+    /// Sends small and large requests of each kind, in turns, until the time is over. Three nodes on two processors
+    /// need minutes until their code is compiled, and the compiler takes a third of the CPU time meanwhile.
     ///
-    /// @param transactions whether they are among the requests
+    /// @param transactions whether to include transactions
     void warmUp(Contender contender, Duration duration, boolean transactions) throws Exception {
         var endNanos = System.nanoTime() + duration.toNanos();
         while (System.nanoTime() - endNanos < 0) {
@@ -93,7 +95,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         }
     }
 
-    /// Writes, then reads.
+    /// Measures write throughput, then read throughput.
     void throughput(String name, Contender contender, int recordBytes, int mebibytes) throws Exception {
         var records = records(mebibytes, recordBytes);
         withTopic(contender, recordBytes, workload -> {
@@ -145,7 +147,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         });
     }
 
-    /// @param appends over all nodes
+    /// @param appends the total number of appends on all nodes
     private void addUse(String row, String name, Map<String, ThreadUse.Use> byThread, long appends) {
         var all = byThread.values().stream().reduce(ThreadUse.Use.NONE, ThreadUse.Use::plus);
         figures.add(row + CPU_EACH, name, all.cpuNanos() / 1e3 / appends);
@@ -178,7 +180,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         contenders.inRounds("commits", rounds, (name, one) -> commits(name, one, recordBytes.getLast(), measured));
     }
 
-    /// Transactions as large as they get in some time.
+    /// Measures transactions that write at full speed and commit after each `interval`.
     private void transactions(String name, Contender contender, int recordBytes, Duration interval, Duration measured)
             throws Exception {
         withTransactions(contender, recordBytes, load -> {
@@ -190,7 +192,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         });
     }
 
-    /// Small transactions over all partitions.
+    /// Measures small transactions over all partitions.
     private void commits(String name, Contender contender, int recordBytes, Duration measured) throws Exception {
         withTransactions(contender, recordBytes, load -> {
             addCommits(commitRow(partitions), name, load.commit(partitions, COMMIT_APART, measured));
@@ -205,7 +207,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     }
 
     private void inTransactions(Contender contender, Workload workload, Consumer<TransactionLoad> use) {
-        // There is no other way to write them.
+        // Transactions require acks=all and idempotence.
         var writing = new Writing("all", compression, DEFAULT_LINGER, FULL_BATCH_BYTES, true);
         try (var writer = contender.transactionalWriter(workload.topic(), writing)) {
             var load = new TransactionLoad(contender.nodes(), workload, writer);

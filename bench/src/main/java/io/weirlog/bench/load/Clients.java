@@ -13,8 +13,8 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Measures what clients of Weirlog and of Kafka take, with small records: both clusters stay up, and the rounds take
-/// turns.
+/// Measures the cost of Weirlog's and Kafka's clients with small records. Both clusters stay up and alternate in each
+/// round.
 @Command(
         name = "bench/clients",
         description = "Measure the clients' processor time and allocations per record, and latency from end to end.")

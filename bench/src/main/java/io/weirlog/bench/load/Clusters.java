@@ -44,7 +44,8 @@ final class Clusters {
 
     private record Kind(boolean tls, String options, boolean cachedQueues) {}
 
-    /// @param forQueues whether each durability class gets its own cluster, because all queues of one have the same
+    /// @param forQueues whether each durability class gets its own cluster, because all queues of a cluster share
+    ///     one class
     Clusters(Path parent, int nodes, boolean forQueues) {
         this.forQueues = forQueues;
         this.parent = parent;
@@ -53,8 +54,8 @@ final class Clusters {
 
     /// Returns a contender, which stops its cluster when it is closed.
     ///
-    /// @param name and behind it options of Weirlog's JVMs, `weirlog fsync -XX:+UseZGC`, or settings of Kafka's
-    ///     brokers, `kafka -Dnum.io.threads=2`
+    /// @param name the contender's name, optionally followed by JVM options, as in `weirlog fsync -XX:+UseZGC`, or
+    ///     by Kafka broker settings, as in `kafka -Dnum.io.threads=2`
     Contender connect(String name) throws IOException, InterruptedException {
         var optionsAt = name.indexOf(" -");
         var options = optionsAt < 0 ? "" : name.substring(optionsAt + 1);

@@ -8,45 +8,45 @@ import java.util.function.Consumer;
 
 /// A cluster of real processes and a client of it.
 interface Contender extends AutoCloseable {
-    /// How records are written.
+    /// A producer's settings.
     ///
     /// @param acks `none`, `leader` or `all`
     /// @param linger how long a record may wait for others
-    /// @param idempotent whether each record is taken once, however often it is sent
+    /// @param idempotent whether each record is stored once, however often it is sent
     record Writing(String acks, Compression compression, Duration linger, int batchBytes, boolean idempotent) {}
 
     /// Writes records of one topic.
     interface Writer extends AutoCloseable {
-        /// To any partition.
+        /// Sends a record to a partition that the producer chooses.
         void send(byte[] value, Outcome outcome);
 
         void send(int partition, byte[] value, Outcome outcome);
 
-        /// Waits until all are acknowledged or have failed.
+        /// Waits until all records are acknowledged or have failed.
         void flush();
 
         @Override
         void close();
     }
 
-    /// Writes records of one topic in transactions, one after the other. For one thread.
+    /// Writes records of one topic in transactions, one after the other. Not thread-safe.
     interface TransactionalWriter extends AutoCloseable {
-        /// Writes all that the block sends, and returns once that is committed.
+        /// Runs the block in a transaction, and waits for the commit.
         void write(Consumer<Transaction> block);
 
         @Override
         void close();
     }
 
-    /// One that is open.
+    /// An open transaction.
     interface Transaction {
-        /// To any partition.
+        /// Sends a record to a partition that the producer chooses.
         void send(byte[] value);
 
         void send(int partition, byte[] value);
     }
 
-    /// Reads all partitions of one topic, from the beginning and then as records come. For one thread.
+    /// Reads all partitions of one topic, from the beginning and then as records come. Not thread-safe.
     interface Reader extends AutoCloseable {
         /// Waits for records and gives their values.
         void poll(Duration waitMax, Consumer<byte[]> values);
@@ -57,15 +57,15 @@ interface Contender extends AutoCloseable {
 
     Nodes nodes();
 
-    /// @param replicas 3 of them have to be two in sync
+    /// @param replicas the replication factor; see [#minInSync]
     void createTopic(String topic, int partitions, int replicas) throws Exception;
 
-    /// Its files go a moment later.
+    /// Deletes a topic. Its files are removed asynchronously.
     void deleteTopic(String topic) throws Exception;
 
     Writer writer(String topic, Writing writing);
 
-    /// @param writing with the acks `all`, and idempotent
+    /// @param writing must have `acks=all` and idempotence
     TransactionalWriter transactionalWriter(String topic, Writing writing);
 
     /// Returns a connected reader that fetches no records before its first poll.
@@ -74,9 +74,8 @@ interface Contender extends AutoCloseable {
     /// Creates a queue or share group that begins at the start of the topic.
     JobQueue queue(String topic, int partitions) throws Exception;
 
-    /// Opens so many readers of a topic, each of one of its partitions, from its end on, and returns when all are
-    /// there.
-    /// They wait for records until they are closed.
+    /// Opens `count` readers, each at the end of one partition, and waits until all are connected. They wait for
+    /// records until closed.
     AutoCloseable idleReaders(String topic, int partitions, int count) throws Exception;
 
     /// The node that leads a partition, if one does.

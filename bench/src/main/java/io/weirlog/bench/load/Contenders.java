@@ -18,14 +18,14 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// Clusters that are up at the same time and take turns: what disturbs the machine for a while meets all of them.
+/// Clusters that run at the same time and are measured in turns, so that temporary noise affects all of them.
 final class Contenders implements AutoCloseable {
     static final String KAFKA = "kafka";
-    /// Its topics have `flush.messages=1`, so it syncs before it acknowledges.
+    /// This contender's topics have `flush.messages=1`, so it syncs before it acknowledges.
     static final String KAFKA_SYNC = "kafka sync";
 
     static final String KAFKA_TLS = "kafka tls";
-    /// Its topics have the class `page-cache`.
+    /// This contender's topics have `durability=page-cache`.
     static final String TLS = "weirlog tls";
 
     static final String TLS_FSYNC = "weirlog tls fsync";
@@ -35,16 +35,15 @@ final class Contenders implements AutoCloseable {
     static final String KAFKA_PORT = "kafka port page-cache";
 
     static final String KAFKA_PORT_FSYNC = "kafka port fsync";
-    /// Both with 10,000 rules, a login, and the class `page-cache`.
+    /// Both `auth` contenders have 10,000 rules, a login and `durability=page-cache`.
     static final String AUTH_OFF = "weirlog auth off";
 
     static final String AUTH_ON = "weirlog auth on";
 
     private final TemporaryDirectory folder;
     private final int nodes;
-    /// All that are up.
     private final Map<String, Contender> running = new HashMap<>();
-    /// Those that take turns.
+    /// The contenders that are currently measured.
     private final SequencedMap<String, Contender> selected = new LinkedHashMap<>();
 
     private final Set<Nodes> warm = new HashSet<>();
@@ -77,7 +76,7 @@ final class Contenders implements AutoCloseable {
         return new Contenders(nodes, directory).startApart(names, name -> name);
     }
 
-    /// Single nodes of one kind, under names of the caller's.
+    /// Starts one single-node cluster of the given kind for each name.
     static Contenders startAlike(List<String> names, String kind) throws Exception {
         return new Contenders(1, Optional.empty()).startApart(names, _ -> kind);
     }
@@ -150,7 +149,7 @@ final class Contenders implements AutoCloseable {
         return System.nanoTime() - beganNanos;
     }
 
-    /// One after the other, each in the order in which they were named.
+    /// Runs the step for each selected contender, in order.
     void each(String what, Step step) throws Exception {
         for (var one : selected.entrySet()) {
             System.err.printf("%s: %s%n", what, one.getKey());
@@ -158,8 +157,8 @@ final class Contenders implements AutoCloseable {
         }
     }
 
-    /// Measures one thing round after round. The machine's speed changes within seconds: the shorter the step,
-    /// the more alike it is for all contenders of a round.
+    /// Runs the step for all contenders in each round. Short steps are fairer, because the machine's speed changes
+    /// within seconds.
     void inRounds(String what, int rounds, Step step) throws Exception {
         for (var round = 1; round <= rounds; round++) {
             System.err.printf("%s: round %d of %d%n", what, round, rounds);
@@ -167,7 +166,7 @@ final class Contenders implements AutoCloseable {
         }
     }
 
-    /// In the one order in even turns and in the other in odd ones, so that none is always the first, or the last.
+    /// Runs the step for each contender. Odd turns reverse the order, so that no contender is always first or last.
     void inTurn(int turn, Step step) throws Exception {
         for (var one : (turn % 2 == 0 ? selected : selected.reversed()).entrySet()) {
             step.of(one.getKey(), one.getValue());

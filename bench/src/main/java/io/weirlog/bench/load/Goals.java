@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// What Weirlog is to reach beside its peer, and how far it is.
+/// Compares measured figures with their targets.
 final class Goals {
     private static final String MET = "met";
     private static final String MISSED = "**missed**";

@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.LongAdder;
 /// acknowledged so far, once there are any.
 final class GreedyClient implements SendCallback {
     static final String CLIENT_ID = "greedy";
-    /// Begins a line; behind it are the time in nanoseconds, and the bytes.
+    /// The prefix of a progress line. The time in nanoseconds and the byte count follow.
     static final String WRITTEN = "written ";
 
-    /// Large, so that what surrounds the values hardly counts.
+    /// Records are large, so that protocol overhead is negligible.
     private static final int RECORD_BYTES = 10_000;
 
     private final LongAdder bytes = new LongAdder();

@@ -37,7 +37,7 @@ public final class GreedyNeighbour extends Benchmark {
     private static final QuotaSubject GREEDY =
             new QuotaSubject(Optional.empty(), Optional.of(QuotaSubject.Part.named(GreedyClient.CLIENT_ID)));
 
-    /// In this order: what the disk has still to do after the last one is done while the next round warms up.
+    /// The unlimited case runs last, so that its remaining disk writes overlap the next round's warm-up.
     private enum Case {
         ALONE,
         LIMITED,
@@ -130,10 +130,10 @@ public final class GreedyNeighbour extends Benchmark {
         }
     }
 
-    /// @return what the greedy client has written, in MB a second on each broker
+    /// @return the greedy client's write rate, in MB/s per broker
     private double measureBesideGreedy(Case each, WeirlogContender cluster, Path folder, Figures figures)
             throws IOException, InterruptedException {
-        // Deleted afterwards: what it has written is not to burden the next case.
+        // The topic is deleted afterwards, so that its data do not burden the next case.
         var topic = "greedy-" + System.nanoTime();
         var bounds = Map.of("retention.bytes", "256000000", "segment.bytes", "64000000", "durability", durability);
         cluster.client().admin().createTopic(new NewTopic(topic, 2 * nodeCount, nodeCount, bounds));
@@ -175,7 +175,7 @@ public final class GreedyNeighbour extends Benchmark {
         return NodeProcess.start(command, Map.of(), output);
     }
 
-    /// What the greedy client has printed last.
+    /// The greedy client's last progress line.
     private record Progress(long nanos, long bytes) {
         static Progress last(Path output) throws IOException {
             return Files.readAllLines(output).stream()
@@ -186,7 +186,7 @@ public final class GreedyNeighbour extends Benchmark {
                     .orElseThrow();
         }
 
-        /// Bytes a second.
+        /// Returns the rate in bytes per second.
         double since(Progress earlier) {
             return (bytes - earlier.bytes) / ((nanos - earlier.nanos) / 1e9);
         }

@@ -19,10 +19,8 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/// What Kafka's broker sees of consumers that wait for records: a connection of each, and one request under way on it
-/// that is answered after `fetch.max.wait.ms`, with the defaults of Kafka's consumer. Thousands of its consumers would
-/// not
-/// fit into one process.
+/// Simulates idle Kafka consumers, because thousands of real ones would not fit into one process. Each has a connection
+/// with one pending fetch, which uses the consumer's defaults and returns after `fetch.max.wait.ms`.
 final class IdleFetchers implements AutoCloseable {
     /// The last version that names topics.
     private static final short VERSION = 12;
@@ -110,7 +108,7 @@ final class IdleFetchers implements AutoCloseable {
             }
         }
 
-        /// What is refused would be asked again at once: that is not waiting.
+        /// Fails on a fetch error, because immediate retries would not be an idle load.
         private void check() throws IOException {
             var body = response.duplicate().flip().position(Integer.BYTES);
             var fetched = (FetchResponse) AbstractResponse.parseResponse(body, header);

@@ -3,16 +3,15 @@ package io.weirlog.bench.load;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// What nodes need that have many replicas and nothing to do.
+/// The resource use per node of idle nodes with many replicas.
 ///
-/// @param cpuPercent of one core, each node
-/// @param liveHeapMebibytes after a full collection, each node
-/// @param residentMebibytes each node
+/// @param cpuPercent the percentage of one core
+/// @param liveHeapMebibytes the heap in use after a full collection
 record IdleNodes(double cpuPercent, double liveHeapMebibytes, double residentMebibytes) {
     private static final int TOPIC_PARTITIONS = 1_000;
     private static final double MEBIBYTE = 1 << 20;
 
-    /// @param replicas of each node
+    /// @param replicas the number of replicas per node
     static IdleNodes measure(Contender contender, int replicas, Duration settle, Duration watched) throws Exception {
         var nodes = contender.nodes();
         for (var left = replicas; left > 0; left -= TOPIC_PARTITIONS) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Consume streams to one node that wait for records: many on each connection, as of clients that have many consumers.
+/// Idle Consume streams to one node. Many share each connection, as in a client with many consumers.
 final class IdleStreams implements AutoCloseable {
     private static final int STREAMS_EACH = 100;
     private static final long OPEN_SECONDS_MAX = 120;

@@ -50,8 +50,8 @@ final class KafkaContender implements Contender {
         admin = Admin.create(config);
     }
 
-    /// Starts Kafka with its defaults, except that fewer than three nodes keep transactions, deleted topics go at
-    /// once, and the system sizes the buffers of sockets, as it does for Weirlog.
+    /// Starts Kafka with its defaults, except that transactions work with fewer than three nodes, deleted topics
+    /// are removed immediately, and the kernel sizes socket buffers, as it does for Weirlog.
     ///
     /// @param more settings of the brokers, each as `-Dkey=value`, separated by spaces
     static KafkaNodes startKafka(Path folder, int count, boolean tls, String more)
@@ -83,7 +83,7 @@ final class KafkaContender implements Contender {
         return new KafkaContender(nodes, nodes.clientConfig(), topicConfigs);
     }
 
-    /// Clients of nodes that run already; it stops them when it is closed.
+    /// Connects Kafka's clients to running Weirlog nodes. Closing the contender stops the nodes.
     static KafkaContender withWeirlog(WeirlogNodes nodes, String durability) {
         return new KafkaContender(
                 nodes, Map.of("bootstrap.servers", nodes.kafkaAddresses()), Map.of("durability", durability));

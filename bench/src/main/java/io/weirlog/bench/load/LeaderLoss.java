@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Takes the leader of a partition away while records are written to it, and tells how long none is acknowledged.
+/// Kills or pauses a partition's leader under load, and measures the gap in acknowledgements.
 final class LeaderLoss {
     private static final String TOPIC = "failover";
     private static final int REPLICAS = 3;
@@ -27,7 +27,7 @@ final class LeaderLoss {
         awaitInSync();
     }
 
-    /// SIGKILL; the node is back when this returns.
+    /// Kills the leader with SIGKILL, and restarts it before returning.
     ///
     /// @return the longest time without an acknowledgement, in milliseconds
     double kill() throws Exception {
@@ -38,7 +38,7 @@ final class LeaderLoss {
         return gap;
     }
 
-    /// SIGSTOP; the node goes on when this returns.
+    /// Pauses the leader with SIGSTOP, and resumes it before returning.
     ///
     /// @return the longest time without an acknowledgement, in milliseconds
     double pause() throws Exception {
@@ -89,7 +89,7 @@ final class LeaderLoss {
                 .until("the replicas are in sync", () -> contender.isInSync(TOPIC));
     }
 
-    /// When records were acknowledged. The first second does not count: connections are made then.
+    /// Tracks acknowledgement times. It ignores the first second, in which the client connects.
     private static final class Acks {
         private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -121,7 +121,7 @@ final class LeaderLoss {
             latestDueNanos = Math.max(latestDueNanos, dueNanos);
         }
 
-        /// Whether a record is acknowledged that was due a while after the fault.
+        /// Returns whether a record scheduled at least `AFTER_NANOS` after the fault was acknowledged.
         synchronized boolean haveGoneOn(CompletableFuture<Long> struck) {
             return struck.isDone() && latestDueNanos > struck.join() + AFTER_NANOS;
         }

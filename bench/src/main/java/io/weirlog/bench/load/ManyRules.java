@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A cluster of many teams: 99 users and everybody have a hundred rules each, about names and beginnings of names.
+/// The access rules of a cluster with many teams: 100 literal and prefix rules for each of 99 users and the wildcard
+/// user.
 final class ManyRules {
     static final String USER = "user-1";
     static final String PASSWORD = "only for a benchmark";
@@ -29,7 +30,7 @@ final class ManyRules {
         return Map.of("auth.mode", mode, "auth.admin.token.file", token.toString());
     }
 
-    /// Makes the user, and rules of which some let it use the topics of benchmarks.
+    /// Creates the user and the rules, some of which allow access to the benchmark's topics.
     static void load(String address) {
         try (var admin =
                 WeirlogClient.builder().bootstrap(address).token(ADMIN_TOKEN).build()) {

@@ -6,7 +6,7 @@ import io.weirlog.bench.cluster.Nodes;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
-/// What moving records took.
+/// The time and resources used to write or read records.
 ///
 /// @param clientCpu processor time of this process
 /// @param callerCpu the part of it in the thread that calls the client

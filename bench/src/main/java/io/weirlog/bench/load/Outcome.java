@@ -7,7 +7,7 @@ import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
 
-/// What became of a record: what both clients call, so that neither pays for an adapter.
+/// A send callback that implements both clients' interfaces, so that neither pays for an adapter.
 abstract class Outcome implements SendCallback, Callback {
     abstract void acknowledged();
 

@@ -39,7 +39,7 @@ final class QueueCases {
     private final List<String> faults;
 
     /// @param jobs the backlog
-    /// @param measuredJobs a turn ends after so many, before a partition runs dry
+    /// @param measuredJobs a turn ends after this many jobs, before a partition runs dry
     /// @param work the time that a worker spends on a job
     record Shape(int partitions, int jobs, int measuredJobs, int workers, int jobsAtOnce, Duration work) {
         Shape withJobs(int count) {

@@ -14,20 +14,20 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Measures what it costs that a cluster asks who may do what. Two that differ in `auth.mode` alone are up at the same
-/// time and take turns. They are started several times: two JVMs compile the same code differently, and that changes
-/// their rates by more than the rights do.
+/// Measures the cost of authorization with two clusters that differ only in `auth.mode` and take turns. They are
+/// restarted several times, because JIT differences between JVMs affect the rate more than authorization does.
 @Command(
         name = "bench/rights",
         description = "Measure throughput with auth.mode=on beside off, with 10,000 rules in both.")
 public final class Rights extends Benchmark {
     private static final int BATCH_BYTES = 256 * 1024;
     private static final int SMALLEST_BATCH_BYTES = 256;
-    /// Two of them do not fit into the smallest batch.
+    /// Two such records do not fit into the smallest batch.
     private static final int SINGLE_RECORD_BYTES = 100;
 
     private static final int WARM_UP_ROUNDS = 5;
-    /// Of each cluster at each load in a round. A machine's speed changes within seconds: short turns meet the same.
+    /// The turns per cluster, load and round. Short turns see similar conditions, although the machine's speed
+    /// changes within seconds.
     private static final int TURNS = 4;
 
     private static final double LEAST = 0.97;

@@ -64,7 +64,7 @@ public final class ScrubCost extends Benchmark {
 
     private int turns;
 
-    /// @param endMillis of the measurement, since 1970
+    /// @param endMillis the end of the measurement, in epoch milliseconds
     private record Turn(Measured produced, Measured consumed, long endMillis) {
         void addTo(Figures figures, String name) {
             figures.add(PRODUCE, name, produced.recordsPerSecond());
@@ -72,7 +72,7 @@ public final class ScrubCost extends Benchmark {
         }
     }
 
-    /// A finished pass, since 1970.
+    /// A finished pass, with times in epoch milliseconds.
     private record Pass(long beganMillis, long endMillis) {}
 
     public static void main(String[] arguments) {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Measures one node before and after thousands of readers have come that wait for records.
+/// Measures one node with and without thousands of idle readers.
 @Command(
         name = "bench/streams",
         description = "Measure what thousands of waiting readers cost a node, and a reader among them.")

@@ -14,7 +14,7 @@ final class TransactionLoad {
     /// The number of the next record.
     private long next;
 
-    /// @param workload whose values are written
+    /// @param workload supplies the record values
     TransactionLoad(Nodes nodes, Workload workload, TransactionalWriter writer) {
         this.nodes = nodes;
         this.workload = workload;
@@ -27,8 +27,8 @@ final class TransactionLoad {
         }
     }
 
-    /// Writes as fast as it goes, and commits when a transaction has been open for `interval`. The commit waits for
-    /// what is still on its way, as that of any producer does.
+    /// Writes at full speed, and commits each transaction after `interval`. The commit waits for in-flight records,
+    /// as with any producer.
     Written write(Duration interval, Duration duration) {
         var watch = new Measured.Watch(nodes);
         var first = next;

@@ -25,15 +25,15 @@ final class WeirlogContender implements Contender {
     private final WeirlogNodes nodes;
     private final WeirlogClient client;
 
-    /// @param durability the class of the topics
-    /// @param javaOptions of the nodes, beside those that all have
+    /// @param durability the topics' `durability` config
+    /// @param javaOptions additional JVM options for the nodes
     WeirlogContender(Path folder, int count, String durability, String javaOptions)
             throws IOException, InterruptedException {
         this(folder, count, durability, javaOptions, Map.of(), _ -> {});
     }
 
-    /// @param settings of the nodes
-    /// @param access says how clients get in
+    /// @param settings the nodes' settings
+    /// @param access configures the clients' authentication
     private WeirlogContender(
             Path folder,
             int count,
@@ -48,7 +48,7 @@ final class WeirlogContender implements Contender {
                 access);
     }
 
-    /// A client of nodes that run already; it stops them when it is closed.
+    /// Connects to running nodes. Closing the contender stops them.
     WeirlogContender(WeirlogNodes nodes, String durability) {
         this(nodes, durability, _ -> {});
     }
@@ -63,9 +63,9 @@ final class WeirlogContender implements Contender {
         client = builder.build();
     }
 
-    /// One with many rules, whose clients log in.
+    /// Starts a cluster with many access rules, whose clients log in.
     ///
-    /// @param mode `auth.mode`; with `off` nobody looks at the rules
+    /// @param mode the `auth.mode`; `off` ignores the rules
     static WeirlogContender withRights(Path folder, int count, String mode, String javaOptions)
             throws IOException, InterruptedException {
         var contender = new WeirlogContender(
@@ -79,7 +79,7 @@ final class WeirlogContender implements Contender {
         return contender;
     }
 
-    /// Where clients reach the first node.
+    /// Returns the first node's client address.
     String address() {
         return nodes.address(1);
     }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /// The workers of one queue, each on its own thread.
 final class Workers implements AutoCloseable {
-    /// Shorter than a lease.
+    /// The timeout must be shorter than a lease.
     private static final Polling START = new Polling(25, 10);
 
     private static final long END_SECONDS_MAX = 30;
@@ -79,7 +79,7 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /// Waits until so many jobs are handled or the time is over, and returns how many are.
+    /// Waits until `count` jobs are handled or the timeout expires, and returns the number handled.
     int await(int count, Duration waitMax) throws InterruptedException {
         long endNanos = System.nanoTime() + waitMax.toNanos();
         while (jobs.handled() < count && System.nanoTime() - endNanos < 0) {

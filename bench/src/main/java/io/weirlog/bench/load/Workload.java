@@ -11,9 +11,9 @@ import org.HdrHistogram.Histogram;
 
 /// One kind of load on one topic.
 final class Workload {
-    /// Different values, so that nothing can be made of their being equal.
+    /// The number of distinct values, which keeps compression from exploiting identical records.
     private static final int VALUES = 1024;
-    /// Shorter waits are spent spinning; a thread that sleeps wakes up about so late.
+    /// A sleeping thread wakes up about this much too late, so shorter waits spin.
     private static final long SPIN_NANOS = 60_000;
 
     private static final int LEAD_PART = 32;
@@ -41,12 +41,12 @@ final class Workload {
         return values[(int) (index % VALUES)];
     }
 
-    /// Writes as fast as it goes. The producer chooses the partitions.
+    /// Writes at full speed. The producer chooses the partitions.
     Measured produce(Writing writing, long records) {
         return produce(writing, records, (writer, i, outcome) -> writer.send(value(i), outcome));
     }
 
-    /// The same, with each record to the next partition, as many keys would spread them.
+    /// Writes at full speed, round-robin over the partitions, as many distinct keys would.
     Measured produceInTurn(Writing writing, long records, int partitions) {
         return produce(
                 writing, records, (writer, i, outcome) -> writer.send((int) (i % partitions), value(i), outcome));
@@ -56,7 +56,7 @@ final class Workload {
         void send(Contender.Writer writer, long index, Outcome outcome);
     }
 
-    /// Some more records go first and are not measured: a new producer connects, and looks up leaders.
+    /// Sends some unmeasured records first, while the new producer connects and looks up leaders.
     private Measured produce(Writing writing, long records, Sending sending) {
         try (var writer = contender.writer(topic, writing)) {
             write(writer, records / LEAD_PART + 1, sending);
@@ -98,10 +98,10 @@ final class Workload {
         return read[0];
     }
 
-    /// Sends at a fixed rate, each record by itself, and measures each from the moment at which it was due: what waits
-    /// behind a slow one counts as slow too.
+    /// Sends single records at a fixed rate. Latency counts from the scheduled send time, which avoids coordinated
+    /// omission.
     ///
-    /// @param lead goes first and is not measured: a new producer connects, and looks up leaders
+    /// @param lead an unmeasured period in which the new producer connects and looks up leaders
     /// @return latencies in microseconds
     Histogram latency(Writing writing, int recordsPerSecond, Duration lead, Duration duration) {
         var histogram = new Histogram(TimeUnit.MINUTES.toMicros(5), 3);
@@ -126,10 +126,10 @@ final class Workload {
         return histogram;
     }
 
-    /// Sends at a fixed rate to a reader that waits for more, and measures each record from the moment at which it was
-    /// due to the moment at which it was read.
+    /// Sends at a fixed rate to a reader that waits for more, and measures each record from the moment at which it
+    /// was due to the moment at which it was read.
     ///
-    /// @param warmUp what comes before is not measured
+    /// @param warmUp an unmeasured initial period
     /// @return latencies in microseconds
     Histogram endToEnd(Writing writing, int recordsPerSecond, Duration warmUp, Duration measured)
             throws InterruptedException {
@@ -150,7 +150,7 @@ final class Workload {
         }
     }
 
-    /// Waits for a moment of `System.nanoTime`.
+    /// Waits until `System.nanoTime` reaches `dueNanos`.
     static void awaitNanos(long dueNanos) {
         for (var left = dueNanos - System.nanoTime(); left > 0; left = dueNanos - System.nanoTime()) {
             if (left > SPIN_NANOS) {

@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// The time in which 64 MiB of batches, one by one, get into an empty log. Each run has files of its own, which are
+/// Measures the time to append 64 MiB of batches, one by one, to an empty log. Each run has files of its own, which are
 /// deleted before the system begins to write them out, so that no contender pays for another's pages.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -42,7 +42,7 @@ public class AppendBenchmark {
     private Path directory = Path.of("");
     private @Nullable Contender opened;
 
-    /// What the appending thread allocates for one batch.
+    /// The bytes that the appending thread allocates for one batch.
     @AuxCounters(AuxCounters.Type.EVENTS)
     @State(Scope.Thread)
     public static class Allocation {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
-/// What any log has to do at least: a checksum over the batch, and one write.
+/// A baseline with the minimum work of any log: one checksum and one write per batch.
 final class BareFile implements Contender {
     private final FileChannel channel;
     private final CRC32C crc = new CRC32C();

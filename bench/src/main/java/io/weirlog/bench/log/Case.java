@@ -6,15 +6,15 @@ import java.util.Map;
 /// One comparison.
 ///
 /// @param benchmark the class and method
-/// @param parameters what the benchmark is run with
+/// @param parameters the JMH parameters
 /// @param contenders the order in which they take turns
-/// @param unit what a figure is
+/// @param unit the unit of the results
 record Case(String name, String benchmark, Map<String, String> parameters, List<String> contenders, Unit unit) {
 
     enum Unit {
-        /// Of a time in ms for a known number of bytes.
+        /// Derived from a time in ms for a known number of bytes.
         MEBIBYTES_PER_SECOND("MiB/s"),
-        /// Of a time in ms for a known number of bytes.
+        /// Derived from a time in ms for a known number of bytes.
         SECONDS_PER_GIGABYTE("s/GB"),
         OPERATIONS_PER_SECOND("/s");
 

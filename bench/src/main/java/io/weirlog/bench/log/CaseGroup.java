@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// What can be measured by itself.
+/// A group of cases that can be run on its own.
 enum CaseGroup {
     APPEND {
         @Override
@@ -35,7 +35,7 @@ enum CaseGroup {
                             Unit.SECONDS_PER_GIGABYTE));
         }
     },
-    /// Without a peer, and in no table: see [OpeningRuns].
+    /// [OpeningRuns] measures this group, which has no peer and no table row.
     OPENING {
         @Override
         Stream<Case> cases() {

@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// The time in which a log of which nothing is clean is compacted, both passes: a million keys, each written several
-/// times. The memory for keys is the same for both.
+/// Measures both passes of compacting a completely dirty log with a million keys, each written several times. Both
+/// contenders get the same memory for keys.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -49,7 +49,7 @@ public class CompactionBenchmark {
     interface Compacted extends AutoCloseable {
         void append(ByteBuffer batch) throws IOException;
 
-        /// Closes the segment that is being written, so that all can be compacted.
+        /// Closes the active segment, so that the whole log can be compacted.
         void roll() throws IOException;
 
         void compact() throws Exception;
@@ -58,7 +58,7 @@ public class CompactionBenchmark {
         void close() throws IOException;
     }
 
-    /// Every time anew, for a compacted log is another one.
+    /// Rebuilds the log for each invocation, because compaction changes it.
     @Setup(Level.Invocation)
     public void fill() throws IOException {
         directory = SampleBatches.newDirectory();
@@ -67,7 +67,7 @@ public class CompactionBenchmark {
                 : new WeirlogCompaction(directory.resolve("log"));
         var codec = Compression.fromName(compression).orElseThrow();
         var random = new Random(recordBytes);
-        // Counted before compression: the work is with the records.
+        // Count uncompressed bytes, because the work depends on the number of records.
         for (var bytes = 0L; bytes < RecoveryBenchmark.LOG_BYTES; bytes += BATCH_BYTES) {
             log.append(batch(codec, random));
         }
@@ -78,7 +78,7 @@ public class CompactionBenchmark {
         var builder = new RecordBatchBuilder(codec, BATCH_BYTES);
         var value = new byte[recordBytes];
         do {
-            // Half of it repeats, as in most texts.
+            // Half of each value repeats, so that it compresses like typical text.
             for (var i = 0; i < value.length; i++) {
                 value[i] = (byte) ((i & 8) == 0 ? 'x' : random.nextInt(64));
             }

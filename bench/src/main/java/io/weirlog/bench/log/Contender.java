@@ -4,18 +4,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// Something that keeps batches in files, so that all who do are measured by the same loop.
+/// A log implementation under test. This interface lets one loop measure all of them.
 interface Contender extends AutoCloseable {
     /// Appends one batch as a producer sends it, in direct memory. The batch may be stamped in place.
     void append(ByteBuffer batch) throws IOException;
 
-    /// Looks up whole batches from an offset on, at most `maxBytes`, and copies them to where the network would take
-    /// them from.
+    /// Copies whole batches from an offset into `target`, up to `maxBytes`.
     ///
-    /// @return where to read on
+    /// @return the next offset to read
     long read(long offset, int maxBytes, ByteBuffer target) throws IOException;
 
-    /// The same without the copy, as where the file is sent from.
+    /// Looks up batches without copying them, as for a zero-copy transfer.
     ///
     /// @return the number of bytes found
     int lookUp(long offset, int maxBytes) throws IOException;

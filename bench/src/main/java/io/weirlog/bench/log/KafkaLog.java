@@ -43,7 +43,7 @@ final class KafkaLog implements Contender {
 
     /// @param clean whether to believe that the log was closed properly; if not, all of it is recovered
     KafkaLog(Path directory, boolean clean, Map<String, String> config) throws IOException {
-        // The class tells topic and partition by the directory's name.
+        // Kafka's log derives the topic and partition from the directory's name.
         var named = new File(directory.toFile(), "bench-0");
         Files.createDirectories(named.toPath());
         scheduler.startup();
@@ -69,7 +69,7 @@ final class KafkaLog implements Contender {
 
     @Override
     public void append(ByteBuffer batch) {
-        // The class stamps offsets in place and refuses a batch that is stamped already.
+        // Kafka's log stamps offsets in place and refuses a batch that is stamped already.
         batch.putLong(batch.position(), 0);
         log.appendAsLeader(
                 MemoryRecords.readableRecords(batch),
@@ -86,7 +86,7 @@ final class KafkaLog implements Contender {
         var start = target.position();
         target.limit(start + records.sizeInBytes());
         records.readInto(target, 0);
-        // The class leaves it to the client to find out where to read on.
+        // Kafka's log does not return the next offset, so derive it from the batches.
         var next = offset;
         for (var at = start; at + BatchFormat.HEADER_BYTES <= target.limit(); ) {
             var batch = RecordBatch.at(target, at);
@@ -110,7 +110,7 @@ final class KafkaLog implements Contender {
     @Override
     public void close() throws IOException {
         try {
-            // First, for a sync that it runs would find the files closed.
+            // Stop the scheduler first, or a scheduled sync could find the files closed.
             scheduler.shutdown();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

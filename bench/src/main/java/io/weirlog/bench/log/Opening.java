@@ -15,8 +15,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Opens many logs after a clean stop, in a process that has done nothing else: what a node's start is like. Its
-/// arguments are the folder of the logs and the number of threads; its one line of output are the figures.
+/// Opens many cleanly closed logs in a fresh process, as a starting node does. It takes the logs' directory and a
+/// thread count, and prints the figures on one line.
 final class Opening {
     private static final int RECORD_BYTES = 1000;
     private static final int BATCH_BYTES = 4096;
@@ -89,7 +89,7 @@ final class Opening {
         }
     }
 
-    /// What is left after a collection.
+    /// Returns the heap in use after a garbage collection.
     private static long heapBytes() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

@@ -33,7 +33,7 @@ public class ReadBenchmark {
     @Param({"1024", "16384", "65536"})
     public int batchBytes;
 
-    /// How much each read asks for.
+    /// The maximum size of each read.
     @Param({"65536", "1048576"})
     public int readBytes;
 
@@ -58,7 +58,7 @@ public class ReadBenchmark {
         target = ByteBuffer.allocateDirect(2 * SampleBatches.MEBIBYTE);
     }
 
-    /// Front to back, and again.
+    /// Reads the log sequentially, and wraps around at its end.
     @Benchmark
     public void readInOrder() throws IOException {
         offset = Objects.requireNonNull(opened).read(offset, readBytes, target.clear());
@@ -67,7 +67,7 @@ public class ReadBenchmark {
         }
     }
 
-    /// Finds what to send for any offset; the sending itself is left out.
+    /// Looks up the batches at a random offset, without sending them.
     @Benchmark
     public int lookUpAnywhere() throws IOException {
         return Objects.requireNonNull(opened).lookUp(random.nextLong(endOffset), readBytes);

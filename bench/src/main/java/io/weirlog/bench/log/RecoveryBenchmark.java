@@ -21,8 +21,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// The time in which a log of 1 GiB is opened of which nothing is known to be safe: every batch is checked, every
-/// index made anew.
+/// Measures the full recovery of a 1 GiB log, which validates every batch and rebuilds every index.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -49,7 +48,7 @@ public class RecoveryBenchmark {
         }
     }
 
-    /// What an unclean stop leaves when nothing was ever synced.
+    /// Simulates an unclean stop of a log that was never synced.
     @Setup(Level.Invocation)
     public void forgetWhatIsSafe() throws IOException {
         Files.deleteIfExists(directory.resolve("log/clean-shutdown"));

@@ -17,7 +17,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/// Runs each measurement in a JVM of its own and keeps what came out.
+/// Runs each measurement in a JVM of its own and collects the results.
 final class Runs {
     private static final String ALLOCATION = "bytesPerBatch";
 

@@ -13,7 +13,7 @@ import java.util.Random;
 /// The bytes and directories that all contenders share.
 final class SampleBatches {
     static final int MEBIBYTE = 1 << 20;
-    /// Where logs are made, if not in the usual place.
+    /// The property that overrides the directory for the logs.
     static final String DIRECTORY_PROPERTY = "weirlog.bench.directory";
 
     private static final int KEY_BYTES = 8;

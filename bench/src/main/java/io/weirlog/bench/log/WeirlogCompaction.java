@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Weirlog's compaction, by the thread that calls it.
+/// Runs Weirlog's compaction on the calling thread.
 final class WeirlogCompaction implements CompactionBenchmark.Compacted {
     private static final LeaderEpoch EPOCH = new LeaderEpoch(0);
     private static final double LOAD_FACTOR = 0.75;
@@ -26,7 +26,7 @@ final class WeirlogCompaction implements CompactionBenchmark.Compacted {
                 .compacted(true)
                 .durability(Durability.PAGE_CACHE)
                 .build();
-        // Kafka's files go a minute later, too, and these with their directory.
+        // Skip file deletions, which Kafka also defers by a minute. The files are removed with their directory.
         log = PartitionLog.open(new FileStorage(), directory, WeirlogLog.IDENTITY, config, (deletion, millis) -> {});
         log.beginEpoch(EPOCH);
     }

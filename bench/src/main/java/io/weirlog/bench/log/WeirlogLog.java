@@ -22,8 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// Weirlog's engine, used as a broker uses it, in the durability class `page-cache`. A broker appends all the batches
-/// that have come meanwhile at once, so how many that are is part of the measurement.
+/// Weirlog's engine, used as a broker uses it, in the durability class `page-cache`. A broker appends all waiting
+/// batches together, so their number is a parameter of the measurement.
 final class WeirlogLog implements Contender {
     static final LogConfig CONFIG =
             LogConfig.builder().durability(Durability.PAGE_CACHE).build();

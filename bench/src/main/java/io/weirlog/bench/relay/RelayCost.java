@@ -89,7 +89,7 @@ public final class RelayCost extends Benchmark {
         figures.print(System.out);
     }
 
-    /// Returns partitions of one leader, which have the records.
+    /// Writes the records to the partitions of one leader, and returns those partitions.
     private List<Integer> write(WeirlogNodes nodes, long records) {
         try (var client = WeirlogClient.connect(nodes.address(LEADER))) {
             client.admin().createTopic(new NewTopic(TOPIC, 2 * partitions, 1, Map.of("durability", "page-cache")));

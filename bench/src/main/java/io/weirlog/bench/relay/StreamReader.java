@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A simple client on one connection: a generated stub, one Consume stream, no idea of who leads.
+/// A minimal client with one connection and one Consume stream. It uses a generated stub, and does not track leaders.
 final class StreamReader implements AutoCloseable {
     private static final long CREDIT_BYTES = 8 << 20;
     private static final long READ_MINUTES_MAX = 5;
 
     private final ManagedChannel channel;
 
-    /// @param address of the broker that is asked for everything
+    /// @param address the broker that receives all requests
     StreamReader(String address) {
         channel = NettyChannelBuilder.forTarget(address)
                 .usePlaintext()
@@ -32,9 +32,9 @@ final class StreamReader implements AutoCloseable {
                 .build();
     }
 
-    /// Reads these partitions from their beginnings until so many records have come.
+    /// Reads these partitions from their beginnings until `records` records have arrived.
     ///
-    /// @param routing whether the broker may ask others
+    /// @param routing whether the broker may relay to other brokers
     void read(String topic, List<Integer> partitions, RecordForm form, Routing routing, long records) throws Exception {
         var reading = new Reading(records);
         var requests = ConsumerServiceGrpc.newStub(channel).consume(reading);

@@ -1,4 +1,4 @@
-/// What it costs to read through a broker that does not lead: see `bench/relay --help`.
+/// Measures the cost of reading through a broker that does not lead: see `bench/relay --help`.
 @NullMarked
 package io.weirlog.bench.relay;
 

@@ -76,7 +76,7 @@ public final class Start extends Benchmark {
         }
     }
 
-    /// @param brokers asks a node that has only just been started for the brokers that there are
+    /// @param brokers asks the new node for the number of brokers
     private void measure(String name, Nodes nodes, Callable<Integer> brokers) throws Exception {
         var beganNanos = System.nanoTime();
         nodes.start(1);

@@ -1,4 +1,4 @@
-/// What a node takes before it has done anything: time to start, and memory.
+/// Measures a node's start-up time and idle memory.
 @NullMarked
 package io.weirlog.bench.start;
 

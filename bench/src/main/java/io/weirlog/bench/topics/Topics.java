@@ -18,8 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// Creates one topic of many partitions on a fresh cluster and sends a record to each, in Weirlog and in Kafka by
-/// turns.
-/// Before that, a small topic is used: neither the client's first steps nor the connections are what is measured.
+/// turns. A small warm-up topic comes first, so that client start-up and connections are not measured.
 @Command(
         name = "bench/topics",
         description = "Measure how long a new topic of many partitions takes until each has acknowledged a record.")

@@ -1,4 +1,4 @@
-/// How soon many partitions are of use, beside Kafka: see `bench/topics --help`.
+/// Measures how soon a new topic with many partitions accepts writes, compared with Kafka: see `bench/topics --help`.
 @NullMarked
 package io.weirlog.bench.topics;
 

@@ -1,32 +1,34 @@
-// Whatever changes the cluster: first what is to be done, then the plan, then the deed.
+// The dialog for every change to the cluster: it asks for input, shows the plan, and then applies it.
 // @ts-nocheck
 import {Component, button, dialog, div, footer, form, h, h2, input, label, option, p, select, small, span, textarea}
   from './dom.js';
 import {problem} from './live.js';
 import {AS_TYPED} from './table.js';
 
-/** As long as a double click takes: its second half must not do what nobody has read yet. */
+/** The length of a double click, whose second click must not confirm an unread plan. */
 const READ_MILLIS = 500;
 
 let opened = () => {};
 
 /**
- * Opens an action. See Action for what it has.
+ * Opens an action's dialog. See Action for its properties.
  *
  * @template Values
- * @param {{title: string, verb?: string, danger?: boolean, initial?: Values, after?: () => void,
- *   fields?: (values: Values, set: (changed: Partial<Values>) => void) => unknown,
- *   plan: (values: Values) => Promise<unknown>, apply?: (values: Values) => Promise<string>}} action
+ * @param {{title: string, verb?: string, danger?: boolean, initial?: Values, after?: () => void, fields?: (values:
+ *     Values, set: (changed: Partial<Values>) => void) => unknown, plan: (values: Values) => Promise<unknown>, apply?:
+ *     (values: Values) => Promise<string>}} action
  */
 export const act = action => opened(action);
 
 /**
- * title, verb: what the last button says; danger: whether it cannot be undone. Without a verb there is nothing to do but
- * to read what `plan` gives.
- * initial: the values of its fields; fields(values, set): makes them, or nothing
- * plan(values): gives a promise of elements that say what will happen, and changes nothing; a text means that there is
- * nothing to do, and why
- * apply(values): does it, and gives a sentence that says what was done
+ * An action's dialog, with these properties:
+ * - title: the heading
+ * - verb: the label of the confirmation button; without it, the dialog only shows the plan
+ * - danger: whether the action cannot be undone
+ * - initial: the initial values of the fields
+ * - fields(values, set): renders the fields, if there are any
+ * - plan(values): resolves to a preview and changes nothing; a string explains why there is nothing to do
+ * - apply(values): makes the change, and resolves to a sentence that reports it
  */
 class Action extends Component {
   state = {values: this.props.initial ?? {}, step: this.props.fields ? 'asking' : 'planning'};
@@ -42,7 +44,7 @@ class Action extends Component {
     if (suspended && !this.props.suspended) {
       this.resume();
     }
-    // What had the focus has gone with the former step.
+    // The focused element was removed with the previous step.
     if (step !== this.state.step && ['planned', 'done'].includes(this.state.step)) {
       this.read?.focus();
     }
@@ -121,7 +123,7 @@ class Action extends Component {
   }
 }
 
-/** Shows the one that is open. suspended: while the page asks for a login, which a dialog would cover */
+/** Shows the open action. It is `suspended` during a login, because the dialog would cover the login form. */
 export class Actions extends Component {
   state = {};
 

@@ -6,7 +6,7 @@ const SILENCE = 'the broker does not answer: it may be restarting';
 /** Longer than the broker's own deadlines: a broker that hangs counts as unreachable. */
 const ANSWER_MILLIS_MAX = 45000;
 
-/** What the broker answered instead: `message` is for people and says what to do. */
+/** An error response from the broker. Its `message` is shown to the user. */
 export class Refused extends Error {
   constructor(status, error) {
     super(error.message ?? `the broker answered ${status}`);
@@ -15,12 +15,12 @@ export class Refused extends Error {
   }
 }
 
-// How whoever looks proves who that is; gone when the tab is closed.
+// The key of the user's credentials in session storage, which is cleared when the tab closes.
 const LOGIN = 'login';
 
 const text = given => btoa(String.fromCharCode(...new TextEncoder().encode(given)));
 
-/** Sends a token with each call from now on, or a user and a password; without either, nothing. */
+/** Stores a token, or a user and password, for all later calls. Without either, it logs out. */
 export function logIn({token, user, password} = {}) {
   if (token || user) {
     sessionStorage.setItem(LOGIN, token ? `Bearer ${token}` : `Basic ${text(`${user}:${password}`)}`);
@@ -53,7 +53,7 @@ async function answer(path, options) {
   if (response.headers.has('Weirlog-Passwords')) {
     passwordsAccepted = response.headers.get('Weirlog-Passwords') === 'accepted';
   }
-  // An answer that breaks off, or that something else on the way has given, has no topics and no records.
+  // A truncated response, or one from a proxy, must not be mistaken for an empty result.
   const body = await response.json().catch(() => null);
   options.signal?.throwIfAborted();
   if (response.status === 401) {
@@ -71,10 +71,10 @@ async function answer(path, options) {
 const post = (path, body, signal) =>
   answer(path, {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body), signal});
 
-/** A call of the contract: rpc('AdminService/DescribeTopic', {name}). */
+/** Calls an RPC, such as rpc('AdminService/DescribeTopic', {name}). */
 export const rpc = (name, request = {}, signal) => post(name, request, signal);
 
-/** Why something is as it is: explain('partition', 'orders', 3). */
+/** Fetches an explanation, such as explain('partition', 'orders', 3). */
 export const explain = (...subject) => answer('explain/' + subject.map(encodeURIComponent).join('/'), {});
 
 const topicPath = topic => 'topics/' + encodeURIComponent(topic);
@@ -89,7 +89,7 @@ export const append = (topic, request) => post(`${topicPath(topic)}/records`, re
 
 let served = {records: false, append: false, masks: false, calls: new Set()};
 
-/** Learns what this broker serves to whoever looks. */
+/** Fetches the calls and features that this broker offers to the user. */
 export async function learn() {
   const listed = await answer('', {});
   // Records that were masked earlier may still be on the page.
@@ -103,12 +103,12 @@ export const servesAppends = () => served.append;
 /** @returns {boolean} whether the broker hides some fields of records */
 export const masksFields = () => served.masks;
 
-/** Whether there is such a call: what cannot be done is not offered. */
+/** Returns whether the broker offers a call. Pages hide unavailable actions. */
 export const serves = name => served.calls.has(name);
 
 /**
- * Goes through all pages of a list, to at most so many items. `problems` says why some may be missing: whoever knows them
- * did not answer.
+ * Fetches all pages of a list, up to `most` items. `problems` explains any items missing because a broker did not
+ * answer.
  */
 export async function all(name, field, most = 10000) {
   const items = [];

@@ -1,4 +1,4 @@
-// Finds the page for the address, and holds what all pages share: the way around, the colours, the keys.
+// Routes the URL to a page, and holds the shared navigation, colour theme and keyboard shortcuts.
 // @ts-nocheck
 import {Component, a, button, div, h, header, main, nav, p, render, span} from './dom.js';
 import {isLoggedIn, learn, logIn, serves} from './api.js';
@@ -20,7 +20,7 @@ import {transactions} from '../pages/transactions.js';
 import {access} from '../pages/access.js';
 import {clients} from '../pages/clients.js';
 
-// The first letter of a page, after g, leads there.
+// Pressing g and then a page's `key` opens that page.
 const PAGES = [
   {path: 'cluster', title: 'Cluster', key: 'c', show: id => id ? broker(id) : cluster()},
   {path: 'topics', title: 'Topics', key: 't', show: (name, tab) => name ? topic(name, tab) : topics()},
@@ -34,10 +34,10 @@ const PAGES = [
 
 const offered = () => PAGES.filter(one => !one.needs || serves(one.needs));
 
-/** A page that was opened while its broker restarts. */
+/** The retry interval for a page that was opened while its broker restarts. */
 const RETRY_MILLIS = 3000;
 
-/** What of the address names the page, and not a part of it. */
+/** Returns the part of the path that identifies the page, without its tab. */
 const pageOf = at => at.slice(0, 2).join('/');
 
 function scheme(name) {
@@ -55,7 +55,7 @@ class App extends Component {
   componentDidMount() {
     addEventListener('hashchange', () => {
       const at = address();
-      // Whoever goes from tab to tab of a page stays where they are.
+      // Switching tabs within a page keeps the focus and the scroll position.
       if (pageOf(at) !== pageOf(this.state.at)) {
         document.querySelector('main').focus({preventScroll: true});
         scrollTo(0, 0);

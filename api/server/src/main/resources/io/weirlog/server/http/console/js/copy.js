@@ -1,4 +1,4 @@
-// Gives text to the clipboard or to a file.
+// Copies text to the clipboard, or downloads it as a file.
 import {Component, button, h} from './dom.js';
 
 const CONFIRMATION_MILLIS = 2000;

@@ -1,11 +1,11 @@
-// Elements as functions: div({class: 'x'}, 'text', span('more')). Text stays text: nothing here takes HTML, and characters
-// that nobody sees are named. Some of them turn the text around: "\u202Egpj.exe" would look like "exe.jpg".
+// Elements as functions: div({class: 'x'}, 'text', span('more')). No function here accepts HTML, and invisible
+// characters are escaped. Some of them reverse the text: "\u202Egpj.exe" would look like "exe.jpg".
 // @ts-nocheck
 import {h, Component, Fragment, render} from '../lib/preact.js';
 
 export {h, Component, Fragment, render};
 
-// An element that was made before has no constructor; properties are a plain object.
+// A Preact element has no constructor, whereas properties are a plain object.
 const isProperties = thing => thing !== null && typeof thing === 'object' && thing.constructor === Object;
 
 const UNSEEN = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\u200b\u202a-\u202e\u2060\u2066-\u2069\ufeff]/g;
@@ -23,5 +23,5 @@ export const [a, button, code, dd, details, dialog, div, dl, dt, em, fieldset, f
     + ' p pre section select small span strong summary table tbody td textarea th thead time tr ul')
     .split(' ').map(element);
 
-/** Where a page is: link('topics', name, 'records') is '#/topics/NAME/records'. */
+/** Returns a page's URL: link('topics', name, 'records') is '#/topics/NAME/records'. */
 export const link = (...parts) => '#/' + parts.map(encodeURIComponent).join('/');

@@ -1,4 +1,4 @@
-// Numbers and times for people. 64-bit numbers come as text.
+// Formats numbers and times. 64-bit numbers arrive as strings.
 // @ts-nocheck
 
 export const number = given => Number(given ?? 0);
@@ -25,7 +25,7 @@ export function rate(given) {
   return perSecond === 0 ? '–' : (perSecond >= 10 ? count(Math.round(perSecond)) : perSecond.toFixed(1)) + '/s';
 }
 
-/** Of a number with its word: plural(1, 'broker') is '1 broker'. */
+/** Formats a count with its noun: plural(1, 'broker') is '1 broker'. */
 export const plural = (given, word, several = word + 's') =>
   `${count(given)} ${number(given) === 1 ? word : several}`;
 
@@ -53,7 +53,7 @@ export function duration(seconds) {
   return parts.join(' ');
 }
 
-/** Of protobuf's JSON: "1.5s". */
+/** Parses a protobuf JSON duration, such as "1.5s". */
 export const seconds = given => given === undefined ? undefined : parseFloat(given);
 
 export const age = instant => duration(Math.max(1, (Date.now() - Date.parse(instant)) / 1000));
@@ -62,7 +62,7 @@ export const ago = instant => age(instant) + ' ago';
 
 const pad = (value, digits = 2) => String(value).padStart(digits, '0');
 
-/** In the time zone of whoever looks, sortable by eye. */
+/** Formats a time in the browser's time zone, with the year first. */
 export function time(instant) {
   const at = new Date(instant);
   if (isNaN(at)) {

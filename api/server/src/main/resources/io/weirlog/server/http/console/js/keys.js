@@ -1,4 +1,4 @@
-// The keyboard's short ways.
+// Keyboard shortcuts.
 // @ts-nocheck
 import {Component, button, dd, dialog, dl, dt, form, h2} from './dom.js';
 

@@ -1,26 +1,29 @@
-// Data that stay fresh while somebody looks at them.
+// Reloads data periodically while the page is visible.
 // @ts-nocheck
 import {Component, div, button, span, strong} from './dom.js';
 
-/** What went wrong, in the broker's words. */
+/** Shows the broker's error message, with an optional retry button. */
 export const problem = (error, retry) => div({class: 'notice bad', role: 'alert'},
   span(error.message), retry && button({type: 'button', onClick: retry}, 'Try again'));
 
-/** Says that a list is not whole, if it is not. problems: of those who could not be asked */
+/** Warns that a list is incomplete if some brokers could not be queried. */
 export const missing = (problems = []) => problems.length > 0 && div({class: 'notice warn'},
   `Some may be missing: ${problems[0].message}`);
 
 export const nothing = (what, ...more) => div({class: 'nothing'}, strong(what), ...more);
 
-/** Whoever enters a name does not want to see what each of its letters finds. */
+/** Debounces typing, so that each keystroke does not start a request. */
 const TYPING_MILLIS = 100;
 
 /**
- * Loads, shows, and loads again every so many seconds while the page can be seen.
+ * Loads and renders data, and reloads it while the page is visible.
  *
- * load: gives a promise; every: seconds, 0 for once; show: makes elements of what was loaded, and of a function that
- * loads again; quiet: says nothing before that, since there may be nothing to show. Another `about` begins anew.
- * frame(content, data): surrounds the content, and gets no data while the subject is missing.
+ * - load(): returns a promise of the data
+ * - every: the reload interval in seconds, or 0 to load once
+ * - show(data, reload): renders the data
+ * - quiet: hides the loading indicator, for content that may turn out empty
+ * - about: identifies the subject; a change restarts loading
+ * - frame(content, data): wraps the content, and gets no data while the subject is missing
  */
 export class Live extends Component {
   state = {};
@@ -59,7 +62,7 @@ export class Live extends Component {
     if (!this.mounted || this.turn !== turn) {
       return; // Something newer is on its way.
     }
-    // Many look at the same time, as they do when something is wrong: the broker has time in a moment.
+    // Many users open the console during an incident, so retry silently if the broker is busy.
     const busy = next.error?.status === 429;
     const {every = 5} = this.props;
     if (!busy) {
@@ -88,7 +91,7 @@ export class Live extends Component {
     if (data === undefined) {
       return error ? failure : !quiet && div({class: 'loading', role: 'status'}, 'Loading …');
     }
-    // Former figures stay while new ones are on their way: nothing jumps.
+    // Keep showing the old data during a reload, so that the layout does not jump.
     return div({class: this.state.about === about && !error ? '' : 'stale'}, failure, show(data, this.load));
   }
 }

@@ -1,10 +1,10 @@
-// Asks who it is, where the broker wants to know.
+// The login form, shown when the broker requires authentication.
 // @ts-nocheck
 import {Component, button, div, form, h1, p, small} from './dom.js';
 import {logIn, takesPasswords} from './api.js';
 import {field} from './action.js';
 
-/** why: what the broker has said; done: called with a login that the next calls will try */
+/** `why` is the broker's error message. `done` is called once the user has entered credentials for the next calls. */
 export class Login extends Component {
   state = {user: '', password: '', token: ''};
 

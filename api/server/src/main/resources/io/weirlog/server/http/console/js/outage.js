@@ -1,4 +1,4 @@
-// Says once that the console's own broker is away, and links to the consoles of the others.
+// Shows one notice while the console's broker is unreachable, with links to the other brokers' consoles.
 import {Component, a, div, p, strong} from './dom.js';
 import {rpc} from './api.js';
 

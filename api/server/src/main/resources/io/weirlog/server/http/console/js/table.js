@@ -26,13 +26,13 @@ export function table({columns, rows, key, order, onOrder, label, mark}) {
       ...shown.map(column => td({class: kind(column)}, column.cell(row))))))));
 }
 
-/** For names and such: a phone would begin them with a capital letter, and correct them. */
+/** Keeps phones from capitalising or correcting identifiers. */
 export const AS_TYPED = {autocapitalize: 'none', autocorrect: 'off', spellcheck: false};
 
-/** Whether somebody who enters that means this name. */
+/** Returns whether a name matches a search term, ignoring case. */
 export const contains = (name = '', part) => name.toLowerCase().includes(part.trim().toLowerCase());
 
-/** A field that narrows a list; the key / goes there. */
+/** A search field that filters a list. The / key focuses it. */
 export const finder = (value, onInput, placeholder) => input({
   type: 'search', class: 'finder', value, placeholder, 'aria-label': placeholder, 'data-find': true, ...AS_TYPED,
   onInput: event => onInput(event.target.value),
@@ -49,5 +49,5 @@ export function pager({skip, size, total, onSkip}) {
     button({type: 'button', disabled: last >= total, onClick: () => onSkip(skip + size)}, 'Next'));
 }
 
-/** A part of what the browser has already. */
+/** Returns one page of items that are already loaded. */
 export const page = (items, skip, size) => items.slice(skip, skip + size);

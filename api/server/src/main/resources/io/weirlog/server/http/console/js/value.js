@@ -3,7 +3,7 @@
 import {code, em, h, pre} from './dom.js';
 import {Json} from './json.js';
 
-/** Formats such as Protobuf's are often valid UTF-8, and no text all the same. */
+/** Binary formats such as Protobuf are often valid UTF-8, so control characters mark a value as binary. */
 const CONTROL = /[\u0000-\u0008\u000b\u000c\u000e-\u001a\u001c-\u001f]/;
 export const isText = value => typeof value === 'string' && !CONTROL.test(value);
 
@@ -15,7 +15,7 @@ const hex = byte => byte.toString(16).padStart(2, '0');
 const ROW = 16;
 const ROWS_MAX = 4096;
 
-/** As hexdump has it: offset, bytes, and what of them is text. */
+/** Formats bytes like hexdump: offset, hexadecimal bytes and printable characters. */
 function dump(bytes) {
   const rows = [];
   for (let at = 0; at < bytes.length && rows.length < ROWS_MAX; at += ROW) {
@@ -37,11 +37,11 @@ const isJson = text => {
 const PREVIEW = 200;
 const PREVIEW_BYTES = 24;
 
-/** The first bytes, without a look at the rest: there are many rows. */
+/** Decodes only the first bytes, because a list has many rows. */
 const start = value => typeof value === 'string' ? bytesOf(value.slice(0, PREVIEW_BYTES + 1))
   : decoded(value.base64.slice(0, (PREVIEW_BYTES / 3 + 1) * 4));
 
-/** In one line. */
+/** Renders a one-line preview. */
 export function brief(value) {
   if (value === null) {
     return em({class: 'faint'}, 'null');
@@ -53,7 +53,7 @@ export function brief(value) {
   return code({class: 'hex'}, [...bytes.subarray(0, PREVIEW_BYTES)].map(hex).join(' ') + (bytes.length > PREVIEW_BYTES ? ' …' : ''));
 }
 
-/** All of it. */
+/** Renders the full value. */
 export function whole(value) {
   if (value === null) {
     return em({class: 'faint'}, 'null');

@@ -1,4 +1,4 @@
-// Users, roles, tokens, rules and quotas; and whether somebody may do something.
+// The page of users, roles, tokens, rules and quotas, with a permission check.
 // @ts-nocheck
 import {Component, button, code, div, form, h, h1, h2, header, input, label, option, p, section, select, span, strong}
   from '../js/dom.js';
@@ -14,7 +14,10 @@ const SHOWN_MAX = 500;
 /** @type {(title: string, onClick: () => void, label?: string) => unknown} */
 const action = (title, onClick, label) => button({type: 'button', onClick, 'aria-label': label}, title);
 
-/** @param {number} changes so far: each loads the lists again, since deleting a role changes three of them */
+/**
+ * @param {number} changes the number of changes so far. Each reloads all lists, because deleting a role changes three
+ *     of them
+ */
 const listAfter = changes => (title, call, field, key, columns, add) => section(header({class: 'title'}, h2(title), add), h(Live, {
   about: changes, load: () => all('AccessService/' + call, field, SHOWN_MAX), every: 30,
   show: ({items}) => items.length === 0 ? p({class: 'faint'}, 'There are none.') : div(
@@ -35,7 +38,7 @@ const holder = ({subject: whose = {}, owner}) => whose.topic_prefix === undefine
 const use = ({limits = {}, used = {}}) => Object.entries(limits).map(([key, limit]) => key === 'stored_bytes'
   ? `${bytes(used[key] ?? 0)} of ${bytes(limit)} stored` : `${used[key] ?? 0} of ${limit} ${key}`).join(', ');
 
-/** Asks the broker, which knows all rules. */
+/** A form that asks the broker whether an operation is allowed. */
 class Question extends Component {
   state = {principal: '', operation: 'READ', type: 'TOPIC', resource: ''};
 

@@ -1,4 +1,4 @@
-// How much of each topic is in the archive, and how much waits.
+// Shows each topic's archived size and upload lag.
 import {a, div, h, h2, link, p, section, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {bytes, duration, number, plural, seconds} from '../js/format.js';

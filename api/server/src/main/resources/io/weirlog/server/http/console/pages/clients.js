@@ -1,4 +1,4 @@
-// Who is connected now, with either protocol.
+// Lists the connected gRPC and Kafka clients.
 // @ts-nocheck
 import {Component, div, h, h1, header, p, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';

@@ -1,4 +1,4 @@
-// How the cluster is doing, and what it consists of.
+// The overview of the cluster's health and nodes.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span, strong} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';
@@ -67,7 +67,7 @@ const controllers = (cluster, versions) => table({
   ],
 });
 
-/** The brokers and controllers. Their versions come later: nodes that are away are waited for. */
+/** Lists the brokers and controllers. Versions load separately, because that call waits for unreachable nodes. */
 class Nodes extends Component {
   state = {versions: new Map()};
 

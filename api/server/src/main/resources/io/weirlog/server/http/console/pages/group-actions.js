@@ -32,7 +32,7 @@ const planned = results => div(
     {title: 'After', cell: one => one.problem ? one.problem.message : count(one.new_offset), number: true},
   ]}));
 
-/** group: absent for a new one, which begins there once it has members */
+/** Without `group`, this creates a group whose members will start at the chosen offsets. */
 export const seek = (group, after) => {
   const topics = [...new Set((group?.offsets ?? []).map(one => one.topic))];
   act({

@@ -1,4 +1,4 @@
-// One group: who holds what, and how far each partition is behind.
+// One group's assignments and the lag of each partition.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span} from '../js/dom.js';
 import {rpc, serves, servesRecords} from '../js/api.js';
@@ -15,7 +15,7 @@ import {deleteGroup, seek} from './group-actions.js';
 const PAGE = 100;
 const NAMED = 8;
 
-/** "orders 0-2, 5": neighbours are drawn together. */
+/** Formats partitions as ranges, such as "orders 0-2, 5". */
 function held(topics = []) {
   const texts = topics.map(one => {
     const numbers = [...one.partitions ?? []].sort((a, b) => a - b);

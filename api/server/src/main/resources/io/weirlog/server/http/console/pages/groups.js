@@ -1,4 +1,4 @@
-// All groups, with how far each is behind.
+// Lists all groups with their lag.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
 import {all, rpc, serves} from '../js/api.js';
@@ -8,7 +8,7 @@ import {contains, finder, page, pager, table} from '../js/table.js';
 import {seek} from './group-actions.js';
 import {BEHIND_SECONDS, behindBy, lagClass, measuredLags} from './lags.js';
 
-/** Each one shown costs its coordinator a look at all its partitions. */
+/** Pages are small, because the coordinator queries all partitions of each listed group. */
 const PAGE = 25;
 
 /** @type {(group: {state: string}, lagSeconds?: number) => unknown} */
@@ -20,7 +20,7 @@ export const groupState = (one, age) => {
   return span({class: {stable: 'tag good', reconciling: 'tag warn'}[state] ?? 'tag'}, state);
 };
 
-/** Over all partitions; undefined where no leader could tell. */
+/** Returns a group's lag over all partitions. The fields are undefined if no leader answered. */
 export const lagOf = ({lag}) => lag ? {records: number(lag.records), age: seconds(lag.age) ?? 0} : {};
 
 async function described(group) {

@@ -10,7 +10,7 @@ import {table} from '../js/table.js';
 const REQUEST_MAX = 1000;
 const SHOWN_MAX = 100;
 
-/** Calls for at most so many partitions at a time. */
+/** Splits the items into calls of at most REQUEST_MAX partitions. */
 async function inParts(items, call) {
   const answers = [];
   for (let i = 0; i < items.length; i += REQUEST_MAX) {
@@ -45,7 +45,7 @@ export const drain = (broker, after) => {
   });
 };
 
-/** Gives each partition the leader that its first replica is. */
+/** Moves each partition's leadership back to its preferred replica. */
 export const restoreLeaders = (name, after) => {
   let moved = [];
   act({

@@ -12,12 +12,12 @@ import {writeRecord} from './write-record.js';
 
 const PAGE = 50;
 const PAGE_CHARACTERS = 2e6;
-/** Older ones go when there are so many, or such large ones. */
+/** Older records are dropped beyond these limits on count and size. */
 const KEPT = 500;
 const KEPT_CHARACTERS = 32e6;
-/** Between two looks at what is new. */
+/** The interval between polls for new records. */
 const PAUSE_MILLIS = 1000;
-/** Whoever comes back after that long wants to see the newest. */
+/** If the page was hidden for this long, following resumes at the newest records. */
 const AWAY_MILLIS = 20000;
 /** A search pauses after this time, and continues when asked. */
 const SEARCH_MILLIS = 10000;
@@ -36,23 +36,23 @@ const size = value => value === null ? 0 : (value.base64 ?? value).length;
 const recordSize = ({key, value, headers}) =>
   headers.reduce((sum, one) => sum + one.key.length + size(one.value), size(key) + size(value));
 
-/** As many of these as a page can hold, from the first on. */
+/** Returns the longest prefix of the records that fits the page's limits. */
 function fitting(records) {
   let characters = 0;
   const end = records.findIndex(one => (characters += recordSize(one)) > KEPT_CHARACTERS);
   return records.slice(0, end < 0 ? KEPT : Math.min(KEPT, Math.max(1, end)));
 }
 
-/** The errors of partitions in which a search could not begin: going on from this answer leaves them out. */
+/** Returns the errors of partitions where the search could not start. This answer's cursor omits them. */
 function unplaced({errors = {}, next}) {
   const placed = new Set(next.split(',').map(position => position.split(':')[0]));
   return Object.fromEntries(Object.entries(errors).filter(([partition]) => !placed.has(partition)));
 }
 
-/** A broker that restarts is there again soon, and so is a leader that changes. */
+/** Returns whether an error is transient, as during a broker restart or a leader change. */
 const mayPass = error => !(error.status >= 400 && error.status < 500) || error.status === 429 || error.reason === 'NOT_LEADER';
 
-/** Until somebody looks at the page, after a moment at least. */
+/** Waits for PAUSE_MILLIS, and then until the page is visible. */
 const pause = () => new Promise(over => {
   setTimeout(() => document.visibilityState === 'visible' ? over()
     : document.addEventListener('visibilitychange', over, {once: true}), PAUSE_MILLIS);
@@ -82,14 +82,14 @@ export class Records extends Component {
     this.stop?.abort();
   }
 
-  /** As the fields are now: what is entered later is for the next search. */
+  /** Captures the form's current values. Later edits apply only to the next search. */
   parameters(live) {
     const {from, at, offset, key, value, header, partitions, isolation} = this.state;
     const start = from === 'time' ? instant(at) : from === 'offset' ? offset : from;
     return {from: live ? 'newest' : start, key, value, header, partitions, isolation, match: 'loose', max_records: PAGE};
   }
 
-  /** Begins anew; live, it goes on until something else is wanted. */
+  /** Starts a new search. A live search continues until it is stopped or replaced. */
   find = (live = false) => {
     this.stop?.abort();
     this.asked = this.parameters(live);
@@ -111,7 +111,7 @@ export class Records extends Component {
     }
   };
 
-  /** Runs a task that asks again and again, until it is called off. */
+  /** Aborts the previous polling task, and runs this one until it ends or is aborted. */
   async run(task) {
     this.stop?.abort();
     this.stop = new AbortController();
@@ -129,7 +129,7 @@ export class Records extends Component {
     }
   }
 
-  /** The broker searches for two seconds at a time: this goes on until there is a page of records, or the end. */
+  /** The broker searches for two seconds per call, so this repeats the call until it has a page or reaches the end. */
   look = () => this.run(async signal => {
     let found = 0;
     let characters = 0;
@@ -190,7 +190,7 @@ export class Records extends Component {
     return answer;
   }
 
-  /** The newest stand first, unless somebody reads on from a place. */
+  /** Merges an answer into the state. Records are sorted newest first, except when reading forward from a position. */
   with(answer, {records, scanned, leftOut, live, older}) {
     const known = new Set(records.map(id));
     const found = answer.records.filter(one => !known.has(id(one)));

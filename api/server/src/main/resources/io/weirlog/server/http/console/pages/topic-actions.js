@@ -8,7 +8,7 @@ import {table} from '../js/table.js';
 
 const whole = text => text.trim() === '' ? undefined : Number(text);
 
-/** Lines like retention.ms=3600000. What has no = is left for the broker to refuse. */
+/** Parses lines such as retention.ms=3600000. A line without = is left for the broker to reject. */
 const configs = text => Object.fromEntries(text.split('\n').map(line => line.trim()).filter(Boolean).map(line => {
   const at = line.indexOf('=');
   return at < 0 ? [line, ''] : [line.slice(0, at).trim(), line.slice(at + 1).trim()];
@@ -47,7 +47,7 @@ export const createTopic = after => {
   });
 };
 
-/** config: as the topic has it; known: what it means */
+/** `config` is the topic's current entry, and `known` has its description. */
 export const alterConfig = (topic, config, known, after) => act({
   title: config.key,
   verb: 'Change it',

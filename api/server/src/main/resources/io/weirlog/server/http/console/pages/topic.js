@@ -18,7 +18,7 @@ const PAGE = 100;
 
 const TABS = {records: 'Records', consumers: 'Consumers', traffic: 'Traffic', partitions: 'Partitions', configs: 'Configs'};
 
-/** The topic that is called just so is the first. */
+/** An exact match of the name comes first, so a page of one topic suffices. */
 const measure = name => async () =>
   ((await rpc('AdminService/MeasureTopics', {name_contains: name, page_size: 1})).topics ?? [])
     .find(one => one.topic === name) ?? {};
@@ -31,7 +31,7 @@ const figures = measured => div({class: 'summary'},
     : ['written ', rate(measured.records_written_per_second), ', ', bytesRate(measured.bytes_written_per_second)]),
   span(measured.bytes_read_per_second ? ['read ', bytesRate(measured.bytes_read_per_second)] : 'no reads'), ...troubles(measured));
 
-/** Some of its partitions, and where each begins and ends, whoever leads them. */
+/** Loads one page of a topic's partitions with their start and end offsets. */
 async function partitions(topic, skip) {
   const shown = (await rpc('AdminService/DescribeTopic', {name: topic, skip_partitions: skip, max_partitions: PAGE})).topic.partitions;
   const ask = async position => {
@@ -111,7 +111,7 @@ const body = (tab, topic, reload) => ({
   configs: () => h(Configs, {topic, reload}),
 })[tab]?.() ?? p('There is no such tab.');
 
-/** Without its partitions: there may be thousands. */
+/** Omits the partitions, because there may be thousands. */
 const describe = name => async () => (await rpc('AdminService/DescribeTopic', {name, max_partitions: 0})).topic;
 
 export const topic = (name, tab = 'records') => h(Live, {load: describe(name), every: 10,

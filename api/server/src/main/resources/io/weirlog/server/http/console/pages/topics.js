@@ -1,4 +1,4 @@
-// All topics, the busiest or largest first if wanted.
+// Lists all topics, optionally sorted by traffic or size.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, header, link, span} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';

@@ -1,4 +1,4 @@
-// Transactions, those first that hold up readers.
+// Lists transactions, beginning with those that block readers.
 // @ts-nocheck
 import {Component, button, code, div, h, h1, header, p, span} from '../js/dom.js';
 import {all, explain, rpc, serves} from '../js/api.js';
