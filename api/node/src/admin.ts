@@ -14,7 +14,7 @@ export interface TopicOptions {
   partitions?: number;
   /** Default: the broker's `default.replication.factor`. */
   replicationFactor?: number;
-  /** Such as `{ 'retention.ms': 86_400_000 }`. */
+  /** The topic's configs, such as `{ 'retention.ms': 86_400_000 }`. */
   configs?: Record<string, ConfigValue>;
   /** Leaves an existing topic as it is, instead of throwing `TOPIC_EXISTS`. */
   ifNotExists?: boolean;

@@ -18,7 +18,7 @@ export class ConsumeStream {
   /** The partitions by their numbers in this stream. */
   readonly readings = new Map<number, Reading>();
   readonly #data: Run[] = [];
-  /** By partition number: its last run, while that is unread and has only empty batches and ends. */
+  /** Each partition's last run, while that is unread and has only empty batches and ends. */
   readonly #openRuns = new Map<number, Run>();
   readonly #commits = new Map<number, (error?: WeirlogError) => void>();
   #lastCommitId = 0;

@@ -12,7 +12,7 @@ const TURN_MS = 5;
 export interface ConsumerOptions {
   /** Shares the partitions with the other members of this group, and continues at its committed offsets. */
   group?: string;
-  /** Where to begin. In a group it applies to partitions without a valid committed offset. Default: `earliest`. */
+  /** The start position. In a group it applies to partitions without a valid committed offset. Default: `earliest`. */
   from?: Position;
   /** Without a group: reads only these partitions. */
   partitions?: readonly number[];

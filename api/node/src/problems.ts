@@ -18,7 +18,7 @@ const REJECTIONS = new Set([
 
 export const isTransient = (error: WeirlogError) => TRANSIENT.has(error.reason) || error.retryAfterMs !== undefined;
 
-/** Returns the delay after so many failures in a row: 20 ms to 1 s with jitter, or the broker's advice. */
+/** Returns the delay after this many failures in a row: 20 ms to 1 s with jitter, or the broker's advice. */
 export function backoffMs(failures: number, error: WeirlogError): number {
   return Math.max(error.retryAfterMs ?? 0, Math.min(1000, 10 * 2 ** failures) * (0.8 + 0.4 * Math.random()));
 }

@@ -17,7 +17,7 @@ export interface QueueOptions {
   leaseMs?: number;
   /** Default: 300, and 5 with `backoffMs` or below feature level 4. */
   maxAttempts?: number;
-  /** A job is dead after so many expired leases in a row, at least 2. Default: 5 without `maxAttempts`. */
+  /** A job is dead after this many expired leases in a row, at least 2. Default: 5 without `maxAttempts`. */
   maxCrashes?: number;
   /** The wait after the first failed attempt, which doubles with each further one. Default: 1 s. */
   backoffMs?: number;

@@ -30,7 +30,7 @@ export class TopicWriter {
 
   constructor(private readonly sending: Sending, private readonly topic: string) {}
 
-  /** Says whether the writer holds no records and its metadata have expired. */
+  /** Returns whether the writer holds no records and its metadata have expired. */
   get isIdle(): boolean {
     return !this.#refreshing && performance.now() > this.#refreshAt && !this.#lanes.some((lane) => lane.busy);
   }

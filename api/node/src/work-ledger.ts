@@ -22,7 +22,7 @@ export class WorkLedger {
 
   constructor(private readonly concurrency: number) {}
 
-  /** Says whether the worker has stopped, holds no job, and can get no more. */
+  /** Returns whether the worker has stopped, holds no job, and can get no more. */
   get isDrained(): boolean {
     return this.stopping && this.#credit + this.#running.size + this.#unsent.length + this.#unconfirmed.size === 0;
   }

@@ -3,7 +3,7 @@ package io.weirlog.log;
 /// A producer's transaction that was aborted: readers of committed records leave out the producer's transactional
 /// batches of these offsets.
 ///
-/// @param firstOffset where it began
+/// @param firstOffset the offset of its first record
 /// @param lastOffset the offset of its abort marker
 /// @param lastStableOffset the last stable offset just after the marker was appended
 public record AbortedTransaction(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {}

@@ -21,7 +21,7 @@ public final class BatchFile implements Closeable {
         file.readInChunks(from, to, reader);
     }
 
-    /// Takes over one count of the pin, which must keep this file open.
+    /// Takes over one reference to the pin, which must keep this file open.
     public LogSlice slice(LogSlice.Pin retained, int position, int length, long baseOffset, long nextOffset) {
         return new LogSlice(retained, file, position, length, baseOffset, nextOffset);
     }

@@ -70,7 +70,7 @@ final class BatchFilter {
 
     /// Starts a new output segment.
     ///
-    /// @param endOffset where the next one begins
+    /// @param endOffset the base offset of the following segment
     void startSegment(long endOffset) {
         segmentEnd = endOffset;
         changed = false;

@@ -19,7 +19,7 @@ final class BatchStream {
     private ByteBuffer buffer;
     private SegmentFile file;
     private Path path;
-    /// Where in the file the buffer's first byte is.
+    /// The file position of the buffer's first byte.
     private int bufferAt;
     private int at;
     private int next;
@@ -27,7 +27,7 @@ final class BatchStream {
     private long endOffset;
     private OffsetOrder order;
 
-    /// It has no batches until [#start] is called.
+    /// The stream has no batches until [#start] is called.
     BatchStream(LogView view) throws IOException {
         this.view = view;
         this.buffer = ByteBuffer.allocateDirect((int) Math.min(READ_BYTES, view.sizeBytes()));

@@ -57,7 +57,7 @@ final class BlockChecksums {
         return Math.min(BLOCK_ENTRIES, entries - block * BLOCK_ENTRIES) * TransactionIndex.ENTRY_BYTES;
     }
 
-    /// @param bytes as many as [#bytesOf] returns, between position and limit
+    /// @param bytes the block's content between position and limit, with the length from [#bytesOf]
     boolean fits(int block, ByteBuffer bytes) {
         return sumOf(bytes) == (block < entries / BLOCK_ENTRIES ? ofFullBlocks[block] : ofRest);
     }

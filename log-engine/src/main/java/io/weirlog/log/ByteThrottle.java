@@ -25,7 +25,7 @@ public final class ByteThrottle {
                 .findFirst();
     }
 
-    /// Takes bytes; returns for how many nanoseconds the caller has to wait then.
+    /// Charges the bytes, and returns the nanoseconds that the caller must wait.
     public synchronized long take(long bytes, long nowNanos) {
         var nanos = (long) (bytes * NANOS_PER_SECOND / bytesPerSecondMax);
         paidNanos = (paidNanos - nowNanos < 0 ? nowNanos : paidNanos) + nanos;

@@ -43,7 +43,7 @@ final class ChunkPool {
                 return;
             }
         }
-        // All slots are full: the garbage collector takes it.
+        // All slots are full, so leave the chunk to the garbage collector.
     }
 
     private static int firstSlot() {

@@ -32,7 +32,7 @@ final class CleanShutdownMarker {
 
     private CleanShutdownMarker() {}
 
-    /// Where a log ended.
+    /// A log's extent at its clean shutdown.
     record End(long offset, long activeBytes, int segments) {
         /// Whether the log had `count` segments at shutdown; true if the number is unknown.
         boolean hadSegments(int count) {

@@ -58,7 +58,7 @@ final class CleanedSegment implements AutoCloseable {
         aborted.addAll(transactions);
     }
 
-    /// The entries of its transaction index.
+    /// Returns the entries of the segment's transaction index.
     List<AbortedTransaction> aborted() {
         return aborted;
     }
@@ -79,7 +79,7 @@ final class CleanedSegment implements AutoCloseable {
 
     /// Completes the segment and syncs its files.
     ///
-    /// @param nextBaseOffset where the segment behind it begins
+    /// @param nextBaseOffset the base offset of the following segment
     void finish(long nextBaseOffset) throws IOException {
         Invariant.check(
                 endOffset == nextBaseOffset, "L3: it ends at %s, the next begins at %s", endOffset, nextBaseOffset);

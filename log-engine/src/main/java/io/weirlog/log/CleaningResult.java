@@ -6,9 +6,9 @@ import io.weirlog.common.Offset;
 public sealed interface CleaningResult {
     /// The log is clean up to an offset.
     ///
-    /// @param bytesRead in both passes
-    /// @param segmentsBefore how many were read
-    /// @param segmentsAfter how many they have become
+    /// @param bytesRead the bytes read in both passes
+    /// @param segmentsBefore the number of input segments
+    /// @param segmentsAfter the number of output segments
     record Cleaned(
             Offset firstDirtyOffset,
             long bytesRead,

@@ -6,12 +6,12 @@ import io.weirlog.common.Offset;
 ///
 /// @param cleanBytes the size of the cleaned segments
 /// @param dirtyBytes the size of the dirty segments that may be cleaned
-/// @param firstDirtyOffset where these begin
-/// @param cleanableEnd where these end
+/// @param firstDirtyOffset the start of those dirty segments
+/// @param cleanableEnd their end
 /// @param overdue whether a record in them is older than `max.compaction.lag.ms`
 public record CompactionNeed(
         long cleanBytes, long dirtyBytes, Offset firstDirtyOffset, Offset cleanableEnd, boolean overdue) {
-    /// From 0 to 1.
+    /// Returns the dirty share of the bytes, from 0 to 1.
     public double dirtyRatio() {
         return dirtyBytes == 0 ? 0 : (double) dirtyBytes / (cleanBytes + dirtyBytes);
     }

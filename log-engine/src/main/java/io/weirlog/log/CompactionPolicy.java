@@ -24,10 +24,10 @@ final class CompactionPolicy {
         OptionalLong of(int segment) throws IOException;
     }
 
-    /// Returns how many completed segments may be cleaned. Stops at the first dirty one with a record beyond the clean
-    /// point (C2) or younger than `min.compaction.lag.ms`.
+    /// Returns how many completed segments may be cleaned. Stops at the first dirty one with a record beyond the
+    /// clean point (C2) or younger than `min.compaction.lag.ms`.
     ///
-    /// @param endOffsets of all completed segments
+    /// @param endOffsets the end offsets of all completed segments
     int cleanableSegments(
             List<Long> endOffsets, int firstDirty, long cleanPointMax, LatestTimestamps timestamps, long nowMillis)
             throws IOException {
@@ -51,7 +51,7 @@ final class CompactionPolicy {
 
     /// Whether records of this age must be cleaned whatever the dirty ratio is.
     ///
-    /// @param firstTimestamp of the dirty part; empty if it has none
+    /// @param firstTimestamp the first timestamp of the dirty part; empty if it has none
     boolean isOverdue(OptionalLong firstTimestamp, long nowMillis) {
         return firstTimestamp.isPresent()
                 && nowMillis - firstTimestamp.getAsLong() > config.compaction().lagMillisMax();

@@ -10,7 +10,7 @@ public final class CorruptLogException extends DamagedLogException {
         super(String.valueOf(file.getFileName()), file + " is damaged at byte " + position + ": " + problem, null);
     }
 
-    /// For offsets that are known to be damaged.
+    /// Creates the exception for offsets that are known to be damaged.
     CorruptLogException(Path file, OffsetRange marked) {
         super("", file + " is damaged at the offsets " + marked, null);
     }

@@ -40,7 +40,7 @@ final class DamageMarks {
                 .toList();
     }
 
-    /// Where a read from an offset has to end.
+    /// Returns the offset at which a read must stop to avoid marked damage.
     ///
     /// @param marks taken before the view, because a repair replaces the segment first and its marks second
     /// @throws CorruptLogException if the offset itself is marked

@@ -24,7 +24,7 @@ final class DownloadedSegment implements AutoCloseable {
     private long base;
     private long position;
 
-    /// @param known from an earlier download of the same range
+    /// @param known the lost markers known from an earlier download of the same range
     DownloadedSegment(LogContext context, OffsetRange range, LostMarkers known) {
         this.context = context;
         this.base = range.from().value();

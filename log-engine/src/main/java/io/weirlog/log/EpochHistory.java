@@ -40,7 +40,7 @@ record EpochHistory(List<Entry> entries) {
                 : Optional.of(entries.getFirst().epoch());
     }
 
-    /// Where the earliest epoch begins.
+    /// Returns the start offset of the earliest epoch.
     Optional<Offset> start() {
         return entries.stream().findFirst().map(Entry::start);
     }

@@ -32,9 +32,9 @@ final class HeaderCursor implements AutoCloseable {
         this(segment, 0, end, Long.MAX_VALUE);
     }
 
-    /// @param start where a batch begins
-    /// @param end where a batch ends
-    /// @param endOffset no batch before `end` ends after it
+    /// @param start the file position of a batch's start
+    /// @param end the file position of a batch's end
+    /// @param endOffset an upper bound for the end offsets of the batches before `end`
     HeaderCursor(Segment segment, int start, int end, long endOffset) throws IOException {
         this.file = segment.reader();
         this.path = segment.file();
@@ -157,7 +157,7 @@ final class HeaderCursor implements AutoCloseable {
         return new CorruptLogException(path, at, String.valueOf(problem.getMessage()));
     }
 
-    /// Where the walk began.
+    /// Returns the file position where the walk began.
     int startPosition() {
         return start;
     }
@@ -167,12 +167,12 @@ final class HeaderCursor implements AutoCloseable {
         return RecordBatch.at(window, at - windowAt);
     }
 
-    /// Where the current batch begins.
+    /// Returns the file position where the current batch begins.
     int position() {
         return at;
     }
 
-    /// Where the current batch ends.
+    /// Returns the file position where the current batch ends.
     int endPosition() {
         return next;
     }

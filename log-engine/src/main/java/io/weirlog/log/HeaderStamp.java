@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
 final class HeaderStamp {
     private HeaderStamp() {}
 
-    /// Gives the header at `at` the time of its append and the CRC that goes with it.
+    /// Writes the append time and the matching CRC into the header at `at`.
     ///
     /// @param batch the whole batch, whose records count into the CRC
     static void logAppendTime(ByteBuffer headers, int at, ByteBuffer batch, long nowMillis) {

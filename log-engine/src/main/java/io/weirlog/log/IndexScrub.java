@@ -73,7 +73,7 @@ final class IndexScrub {
         }
     }
 
-    /// Takes the segment's next batch, which is sound.
+    /// Processes the segment's next batch, which is sound.
     void take(RecordBatch batch, int position) {
         var lastOffset = batch.lastOffset() - segment.baseOffset();
         var isLatest = batch.recordCount() > 0 && batch.maxTimestamp() > latestMillis;

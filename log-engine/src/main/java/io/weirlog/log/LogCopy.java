@@ -17,9 +17,9 @@ import java.util.TreeSet;
 
 /// Copies a log to another directory while it is in use, so that little is left to copy once it is closed.
 ///
-/// The bytes of a [Segment] object never change: truncation, compaction and repair replace the object. So the copy of
-/// a segment is valid for as long as the log's view has that object. Each write is synced and read back from the
-/// device, because the original is deleted afterwards. For one thread, which need not be the owner.
+/// The bytes of a [Segment] object never change: truncation, compaction and repair replace the object. So the copy of a
+/// segment is valid for as long as the log's view has that object. Each write is synced and read back from the device,
+/// because the original is deleted afterwards. Must be used by one thread, which need not be the owner.
 public final class LogCopy {
     /// Bounds the memory of a copy, and the time for which its syncs occupy the disk.
     public static final int CHUNK_BYTES_MAX = 4 << 20;

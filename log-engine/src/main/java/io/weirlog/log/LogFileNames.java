@@ -45,7 +45,7 @@ final class LogFileNames {
     /// See [EarlierBatches]. Older versions delete this file as a leftover.
     static final String EARLIER_BATCHES = SNAPSHOT + DELETED;
 
-    /// These have a copy with a checksum ([SmallFiles]). Damage to [#CLOSED_SEGMENTS] costs only a scan.
+    /// These files have a copy with a checksum ([SmallFiles]). Damage to [#CLOSED_SEGMENTS] costs only a scan.
     static final List<String> TEXT_FILES = List.of(
             EPOCHS, METADATA, LOG_START, CLEAN_SHUTDOWN, CLEANER_OFFSET, DROPPED_DELETES, TRANSACTION_CHECKSUMS);
 
@@ -56,7 +56,7 @@ final class LogFileNames {
 
     private static final Pattern SWAP_FILE = Pattern.compile("(\\d{20})-(\\d{20})\\.swap");
 
-    /// Where the segment of a swap file begins, and where the last one that it replaces ended.
+    /// The offset range of the segments that a swap file replaces.
     record SwapRange(long baseOffset, long endOffset) {}
 
     private LogFileNames() {}

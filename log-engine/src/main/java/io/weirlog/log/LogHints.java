@@ -20,7 +20,7 @@ public record LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefi
         MAY_BE_TORN,
         /// This process has written or recovered them, so damage among them is no torn end.
         WRITTEN,
-        /// They were durable, although `synced-offset` may lag. Damage among them is no torn end either.
+        /// The batches were durable, although `synced-offset` may lag. Damage among them is not a torn write either.
         SYNCED
     }
 }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /// Why a directory cannot serve as the log of a partition. In every case it is left as it was found.
 public sealed interface LogOpenFailure {
-    /// For an operator: what is wrong, where.
+    /// Describes the problem and its location for an operator.
     String message();
 
     /// The directory has another topic id, as after the topic was recreated, or no readable one (M4).

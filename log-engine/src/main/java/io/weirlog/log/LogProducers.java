@@ -165,9 +165,9 @@ final class LogProducers {
         table = new ProducerTable();
     }
 
-    /// The table of a log at an offset.
+    /// Rebuilds a log's producer table at an offset.
     ///
-    /// @param parts all of the log up to there
+    /// @param parts all segments up to that offset
     /// @param base where the log's first segment begins
     static ProducerTable tableAt(ProducerSnapshots snapshots, List<Part> parts, long base, long end)
             throws IOException {

@@ -105,7 +105,7 @@ final class LogRetention {
     Optional<Offset> expiredEnd(long nowMillis, long trustedNow, Offset highWatermark) throws IOException {
         var view = state.view();
         var total = new RetentionPolicy(context.config(), Optional.empty());
-        // At the time 0 nothing is old, so only the size counts.
+        // A time of 0 disables retention by age, so only the size limit applies.
         var time = archiveMayBeFresh(view, trustedNow) ? 0 : trustedNow;
         var expired = expiredSegments(total, view, nowMillis, time, view.lastStableOffset(highWatermark.value()));
         return expired == 0 || view.endOffset(expired - 1) <= view.logStartOffset()

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a log's segments and indexes from the disk and validates them, one small step at a time (L3). For one thread
-/// at a time, beside the owner.
+/// Reads a log's segments and indexes from the disk and validates them, one small step at a time (L3). One thread at a
+/// time may use it, concurrently with the owner.
 ///
 /// It opens each file by name for each read and retains no segment, so it delays no deletion or truncation, however
 /// slowly it runs. A read may therefore meet another segment's file, or none. But the log marks or drops a segment
@@ -25,9 +25,9 @@ public final class LogScrub {
     private int attempts;
     private @Nullable SegmentScrub current;
 
-    /// What one step did.
+    /// The result of one step.
     ///
-    /// @param reads of the disk
+    /// @param reads the number of disk reads
     /// @param endsSegment whether a segment is finished, sound or not
     public record Step(int reads, long bytes, boolean endsSegment, Optional<ScrubFinding> finding) {}
 

@@ -35,7 +35,7 @@ public final class LogSlice implements AutoCloseable {
         default void transferring(int endPosition) {}
     }
 
-    /// Takes over the caller's count on the pin.
+    /// Takes over the caller's reference to the pin.
     LogSlice(Pin retained, SegmentFile file, int position, int length, long baseOffset, long nextOffset) {
         this.pin = new AtomicReference<>(retained);
         this.file = file;

@@ -33,12 +33,12 @@ public final class LogTier {
         return head;
     }
 
-    /// For the owner thread.
+    /// Only the owner thread may call it.
     public void setHead(Optional<ArchiveHead> committed) {
         head = committed;
     }
 
-    /// For the owner thread.
+    /// Only the owner thread may call it.
     ///
     /// @param confirmedEnd returns how far the store has the offsets that retention wants to delete (A9)
     public void setGuard(Function<OffsetRange, Offset> confirmedEnd) {
@@ -46,7 +46,7 @@ public final class LogTier {
     }
 
     /// Returns whether the store has confirmed this log's archived records before an offset, and otherwise has them
-    /// checked (A9). For the owner thread.
+    /// checked (A9). Only the owner thread may call it.
     public boolean isConfirmedBefore(Offset offset) {
         var view = state.view();
         var end = Math.min(offset.value(), view.logEndOffset());
@@ -123,8 +123,8 @@ public final class LogTier {
                 .orElse(Offset.ZERO);
     }
 
-    /// Where a new replica begins, if not at this log's start. A first segment whose damaged front was deleted cannot
-    /// supply the producers of that offset, so the replica takes it from the archive.
+    /// Returns the offset where a new replica begins, if not at this log's start. A first segment whose damaged
+    /// front was deleted cannot supply the producers of that offset, so the replica takes it from the archive.
     public Optional<Offset> tailStart() {
         var view = state.view();
         var start = view.logStartOffset();

@@ -117,7 +117,7 @@ final class LogTruncator {
         // No sync in between: it would note an offset that the moved log does not reach.
         syncer.exclusively(() -> {
             cut(new Cut(0, 0, base), Math.min(base, start.value()), EpochHistory.EMPTY);
-            // At no time the log start may be before the first segment: that would look as if one were lost.
+            // The log start offset must never precede the first segment, which would look like a lost segment.
             if (start.value() >= base && !isNotedFirst) {
                 OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value());
             }

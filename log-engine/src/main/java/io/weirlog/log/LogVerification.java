@@ -45,7 +45,7 @@ public final class LogVerification implements AutoCloseable {
         while (current != null && bytes < bytesMax) {
             if (!current.cursor().next()) {
                 state.marks().replace(current.offsets(), current.holes(), current.truncations());
-                // After a truncation its findings do not count, so the segment is read again.
+                // A truncation invalidates the findings, so the segment is then read again.
                 if (state.marks().truncations() == current.truncations()) {
                     from = current.offsets().to().value();
                 }

@@ -73,7 +73,8 @@ final class LogView {
                 OptionalLong.empty());
     }
 
-    /// @param baseOffset of the first batch that is new: later than the end so far if the leader's log has a gap there
+    /// @param baseOffset the first new batch's base offset, which exceeds the previous end if the leader's log has
+    ///     a gap
     LogView appended(long baseOffset, long newLogEndOffset, int newActiveBytes, OptionalLong newFirstOpenTransaction) {
         return new LogView(
                 segments,
@@ -194,7 +195,7 @@ final class LogView {
         return low - 1;
     }
 
-    /// Where the batches of a segment end, as far as this view goes.
+    /// Returns the file position after a segment's last batch in this view.
     int endPosition(int segmentIndex) {
         return segmentIndex == segments.length - 1 ? activeBytes : segments[segmentIndex].completedBytes();
     }

@@ -21,13 +21,13 @@ import java.util.TreeMap;
 final class LostMarkers {
     private final Map<Long, Run> open = new TreeMap<>();
 
-    /// By producer id.
+    /// The offset ranges of transactions whose marker is lost, by producer id.
     private final Map<Long, List<OffsetRange>> lost = new TreeMap<>();
 
     /// The batches of one producer since its last marker.
     private record Run(OffsetRange offsets, Optional<AbortedTransaction> abort) {}
 
-    /// Takes the next batch of a segment.
+    /// Processes the next batch of a segment.
     ///
     /// @param abort the aborted transaction to which the archive assigns it
     void take(RecordBatch batch, Optional<AbortedTransaction> abort) throws MalformedBatchException {

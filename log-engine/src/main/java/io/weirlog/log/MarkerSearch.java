@@ -33,8 +33,8 @@ public final class MarkerSearch {
 
     /// Fails as [BackfillSource] does, and then continues at the next call.
     ///
-    /// @param end of the archive
-    /// @param epochGoesOn whether the requested epoch continues behind it, so that the log has the other markers
+    /// @param end the end offset of the archive
+    /// @param epochGoesOn whether the requested epoch continues after `end`, so that the log has the other markers
     public boolean mayLackMarker(BackfillSource archive, Offset end, boolean epochGoesOn) throws IOException {
         if (position.equals(request.range().from())) {
             take(archive.read(position, READ_BYTES, request.range().to()), true);

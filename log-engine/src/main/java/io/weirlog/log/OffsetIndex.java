@@ -57,7 +57,7 @@ final class OffsetIndex {
         return lastRelativeOffset < offset - baseOffset;
     }
 
-    /// @param lastOffset of the batch at `position`
+    /// @param lastOffset the last offset of the batch at `position`
     void append(long lastOffset, int position) throws IOException {
         var count = entries;
         var relative = lastOffset - baseOffset;
@@ -131,7 +131,7 @@ final class OffsetIndex {
         return memory.get().get(INT, (long) entry * ENTRY_BYTES);
     }
 
-    /// Where the batch of an entry begins.
+    /// Returns the file position where the batch of an entry begins.
     int position(int entry) {
         return memory.get().get(INT, (long) entry * ENTRY_BYTES + Integer.BYTES);
     }

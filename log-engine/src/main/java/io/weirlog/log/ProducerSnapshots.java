@@ -38,7 +38,7 @@ final class ProducerSnapshots {
     /// the directory. A crash could otherwise bring the snapshot back alone.
     private final Set<Long> withEarlier = new TreeSet<>();
 
-    /// @param names of the files in the log's directory
+    /// @param names the names of the files in the log's directory
     ProducerSnapshots(LogContext context, List<String> names) {
         this.context = context;
         for (var name : names) {

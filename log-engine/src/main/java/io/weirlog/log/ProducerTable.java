@@ -69,8 +69,8 @@ public final class ProducerTable {
     /// The state of one producer.
     ///
     /// @param last empty if the producer's epoch has only a marker yet
-    /// @param timestampMillis of its last batch or marker
-    /// @param coordinatorEpoch of its last marker
+    /// @param timestampMillis the timestamp of its last batch or marker
+    /// @param coordinatorEpoch the coordinator epoch of its last marker
     /// @param transactionStart the first offset of its open transaction
     /// @param earlier up to four batches before the last one, the oldest first
     public record Entry(
@@ -144,7 +144,7 @@ public final class ProducerTable {
 
     /// Applies a batch that has entered the log, from any source. Batches without a producer change nothing.
     ///
-    /// @param batch with its offsets; of control batches the records are read as well
+    /// @param batch a batch with assigned offsets; a control batch's records are also read
     /// @return the transaction that it aborts, if it does; a repeated marker ends nothing
     public Optional<AbortedTransaction> take(RecordBatch batch) {
         if (!batch.hasProducer()) {

@@ -2,7 +2,7 @@ package io.weirlog.log;
 
 import java.util.List;
 
-/// What opening a log found and did.
+/// The result of recovering a log when it was opened.
 ///
 /// @param clean whether the log had been closed properly, so that nothing needed to be checked
 /// @param scannedBytes how much was read and checked against its CRCs

@@ -25,10 +25,10 @@ final class RepairPatch implements AutoCloseable {
     private final boolean hasGaps;
     private final Path path;
 
-    /// The offsets that it replaces, ascending.
+    /// The offsets that this patch replaces, ascending.
     private List<OffsetRange> ranges;
 
-    /// The offsets among them that were given up, ascending.
+    /// The offsets within `ranges` that were given up, ascending.
     private final List<OffsetRange> skipped = new ArrayList<>();
 
     private RepairScope scope = RepairScope.HOLES;
@@ -42,7 +42,7 @@ final class RepairPatch implements AutoCloseable {
 
     private Storage.@Nullable WritableFile file;
 
-    /// @param holes of one segment, ascending
+    /// @param holes the damaged ranges of one segment, ascending
     RepairPatch(LogContext context, LogView view, RepairTarget target, List<OffsetRange> holes, long uncleanedFrom) {
         this.context = context;
         this.view = view;
@@ -134,7 +134,7 @@ final class RepairPatch implements AutoCloseable {
         return view.endPosition(view.segmentIndexOf(holes.getFirst().from().value())) + sizeBytes;
     }
 
-    /// Takes the answer to [#wanted]; false if it does not fit, and then nothing has changed.
+    /// Applies the answer to [#wanted]. Returns false, and changes nothing, if the answer does not fit this log.
     boolean accept(RepairAnswer.Batches answer) throws IOException {
         var request = wanted().orElseThrow();
         var end = answer.next();
@@ -248,7 +248,7 @@ final class RepairPatch implements AutoCloseable {
         return batch.nextOffset() > end && end + 1 < view.endOffset(view.segmentIndexOf(end - 1));
     }
 
-    /// Where the batch that holds a wanted offset may begin: a log may begin within a batch.
+    /// Returns the lowest valid base offset for the batch with a wanted offset. A log may start inside a batch.
     private long lowestBase(long offset) {
         return offset == view.logStartOffset() ? current().orElseThrow().from().value() : offset;
     }

@@ -5,7 +5,7 @@ package io.weirlog.log;
 /// Replicas drop tombstones and markers independently, each in the order of their offsets ([DeleteOrder]). A log
 /// that joins the records of one replica with the deletes of another could bring a deleted key back.
 enum RepairScope {
-    /// Both have dropped the same deletes, or none that concerns the holes.
+    /// Both logs have dropped the same deletes, or none that concerns the holes.
     HOLES,
     /// The other replica has dropped more. The holes may lack a delete whose records this log still has, so everything
     /// before them is replaced too, the oldest segment first.

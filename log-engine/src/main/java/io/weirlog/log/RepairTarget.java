@@ -13,7 +13,7 @@ interface RepairTarget {
 
     DroppedDeletes deletes();
 
-    /// Compaction has not touched the offsets from here on.
+    /// Returns the offset from which compaction has not changed the log.
     ///
     /// @param highWatermark as far as the caller knows it
     long uncleanedFrom(Offset highWatermark);

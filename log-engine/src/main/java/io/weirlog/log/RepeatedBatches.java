@@ -31,27 +31,28 @@ public final class RepeatedBatches {
 
     private RepeatedBatches() {}
 
-    /// What the log shows of a batch with a used sequence.
+    /// The result of checking a batch with an already used sequence against the log.
     public sealed interface Verdict {
-        /// It repeats this batch.
+        /// The batch is a retry of `first`.
         record Retry(Appended first) implements Verdict {}
 
         /// Other records have its sequences.
         record Reused() implements Verdict {}
 
-        /// It is none of the producer's last five batches, and no record contradicts it.
+        /// The batch is none of the producer's last five batches, and no record contradicts it.
         record Old() implements Verdict {}
 
-        /// It may be one of the last five, or may never have come: neither the table nor the log can tell.
+        /// The batch may be one of the producer's last five, or may never have arrived. Neither the table nor
+        /// the log can tell.
         record Uncertain() implements Verdict {}
 
-        /// It has to be sent again, because another large batch is being compared.
+        /// The batch has to be sent again, because another large batch is being compared.
         record Busy() implements Verdict {}
     }
 
     /// Compares a [SequenceCheckResult.Duplicate] with the stored batch.
     ///
-    /// @param timestampMillis of the batch at `first`
+    /// @param timestampMillis the timestamp of the batch at `first`
     public static Verdict judge(PartitionLog log, ByteBuffer batch, Offset first, long timestampMillis) {
         var header = RecordBatch.of(batch);
         var stored = new Appended(

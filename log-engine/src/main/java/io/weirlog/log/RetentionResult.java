@@ -2,5 +2,5 @@ package io.weirlog.log;
 
 /// The segments that retention deleted from a log.
 ///
-/// @param sizeBytes of the batches
+/// @param sizeBytes the size of the batches
 public record RetentionResult(int segments, long sizeBytes) {}

@@ -47,7 +47,7 @@ final class SalvageCursor {
         OVERLAPS_NEXT
     }
 
-    /// @param index of a segment that the caller has retained
+    /// @param index the index of a segment that the caller has retained
     /// @param hasTail whether unsynced batches may follow the view's end offset. Damage among them is a torn end
     SalvageCursor(LogContext context, LogView view, int index, boolean hasTail) {
         this.context = context;
@@ -365,7 +365,7 @@ final class SalvageCursor {
         return end;
     }
 
-    /// Empty if it is missing or unreadable.
+    /// Returns an empty buffer if the index is missing or unreadable.
     private ByteBuffer readIndex() throws SystemLimitException {
         var file = context.segmentFile(segment.baseOffset(), LogFileNames.OFFSET_INDEX);
         try (var in = context.storage().openForRead(file)) {

@@ -16,7 +16,7 @@ final class ScrubReads {
     private int count;
     private long bytes;
 
-    /// @param buffer from [LogScrub#newBuffer]
+    /// @param buffer a buffer from [LogScrub#newBuffer]
     ScrubReads(Storage storage, ByteBuffer buffer, boolean usesCache) {
         this.storage = storage;
         this.usesCache = usesCache;

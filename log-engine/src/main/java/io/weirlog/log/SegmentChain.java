@@ -15,7 +15,7 @@ final class SegmentChain {
     private SegmentChain() {}
 
     /// @param segments consecutive closed segments
-    /// @param end where the segment behind the last of them begins
+    /// @param end the base offset of the segment that follows them
     /// @throws LogOpenException if one is missing
     static void check(List<Segment> segments, long end) throws IOException {
         for (var i = 0; i < segments.size(); i++) {

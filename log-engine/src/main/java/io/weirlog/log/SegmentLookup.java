@@ -47,7 +47,7 @@ final class SegmentLookup {
         return new SegmentLookup(view.segment(index), view.endPosition(index), view.endOffset(index));
     }
 
-    /// The same segment, for searches by time among the records before an offset.
+    /// Returns a lookup whose searches by time cover only the records before an offset.
     SegmentLookup before(long offset) {
         return new SegmentLookup(segment, source, end, endOffset, Math.min(offset, endOffset));
     }

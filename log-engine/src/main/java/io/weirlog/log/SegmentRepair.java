@@ -42,7 +42,7 @@ public final class SegmentRepair implements AutoCloseable {
         return patch.wanted();
     }
 
-    /// Takes the answer to [#wanted]; false if it does not fit this log.
+    /// Applies the answer to [#wanted]. Returns false, and changes nothing, if the answer does not fit this log.
     public boolean accept(RepairAnswer.Batches answer) throws IOException {
         state.checkOpen();
         return patch.accept(answer);

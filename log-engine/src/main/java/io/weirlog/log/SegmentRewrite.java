@@ -32,14 +32,14 @@ final class SegmentRewrite implements AutoCloseable {
     private boolean ownHasEnded;
     private boolean hasSeenEnd;
     private Optional<OffsetRange> lastHole = Optional.empty();
-    /// Where the old segment had the next batch of `lastHole`.
+    /// The file position where the old segment had the next batch of `lastHole`.
     private long holePosition;
 
     private long nextOffset;
     private boolean finished;
     private boolean installed;
 
-    /// @param index of a segment that the caller has retained; [#close] releases it
+    /// @param index the index of a segment that the caller has retained; [#close] releases it
     SegmentRewrite(LogContext context, LogView view, int index, boolean hasTail, RepairPatch patch) throws IOException {
         this.context = context;
         this.view = view;

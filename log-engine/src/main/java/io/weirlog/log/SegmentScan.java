@@ -44,7 +44,7 @@ final class SegmentScan {
         return nextOffset;
     }
 
-    /// What is known of a segment's offsets without reading it.
+    /// The bounds on a segment's offsets that are known without reading it.
     ///
     /// @param limit the base offset of the next segment
     /// @param ofBatches offsets at which a batch has ended, unless compaction has removed it
@@ -113,7 +113,7 @@ final class SegmentScan {
 
     private void takeEpoch(RecordBatch batch) {
         if (batch.leaderEpoch() > lastEpoch || epochs.isEmpty()) {
-            // Not the batch's own offset: before it compaction may have left a gap, in which the epoch began.
+            // Do not use the batch's base offset, because the epoch may have begun in a compacted gap before it.
             epochs.add(new EpochHistory.Entry(new LeaderEpoch(batch.leaderEpoch()), new Offset(nextOffset)));
         }
         lastEpoch = batch.leaderEpoch();

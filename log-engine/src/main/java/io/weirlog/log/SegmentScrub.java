@@ -79,7 +79,7 @@ final class SegmentScrub {
         }
     }
 
-    /// Takes the chunk's bytes up to the end of the current header or batch.
+    /// Processes the chunk's bytes up to the end of the current header or batch.
     private void take(ByteBuffer chunk, IndexScrub entries) throws CorruptLogException {
         var inHeader = header.hasRemaining();
         var bytes = Math.min(chunk.remaining(), inHeader ? header.remaining() : recordBytesLeft);

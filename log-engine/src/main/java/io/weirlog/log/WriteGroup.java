@@ -80,7 +80,7 @@ final class WriteGroup {
         return at;
     }
 
-    /// Where the headers are stamped.
+    /// Returns the buffer in which headers are stamped.
     ByteBuffer staging() {
         var memory = staging;
         if (memory == null) {

@@ -18,7 +18,7 @@ final class WrongBit {
 
     /// Returns whether a rejected batch fits its CRC, as it is or with one other bit in its length, CRC or content.
     ///
-    /// @param rest of a segment, from the start of the batch
+    /// @param rest the remaining bytes of a segment, from the start of the batch
     static boolean explains(ByteBuffer rest) {
         if (rest.limit() < BatchFormat.HEADER_BYTES) {
             return false;

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /// The metadata quorum as one of its members sees it.
 ///
-/// @param term of the newest election that this member knows of
+/// @param term the term of the newest election that this member knows of
 /// @param logEnd one past the last entry of this member's log
 /// @param commitEnd one past the last entry that this member knows to be committed
 /// @param voters in the order of their ids

@@ -10,7 +10,7 @@ import java.util.List;
 /// `force-single` makes the Raft term leap further than elections ever move it. So each Raft message shows whether its
 /// sender has taken part, at every feature level. Older copies of voters differ only in their eras.
 ///
-/// @param index of the metadata
+/// @param index the voter's metadata index
 /// @param confirmed whether the voter is active, and a majority has just confirmed that it lacks nothing
 public record VoterHistory(
         BrokerId id, long term, List<BrokerId> voters, History history, long index, boolean confirmed) {
@@ -32,7 +32,7 @@ public record VoterHistory(
         SUPERSEDED
     }
 
-    /// Returns the term after `force-single`. The clocks order two runs that do not know of each other.
+    /// Returns the term after `force-single`. The wall clock orders two independent runs.
     public static long termAfterLeap(long term, long nowMillis) {
         return TERMS_PER_LEAP * Math.max(term / TERMS_PER_LEAP + 1, nowMillis / 1_000 - FIRST_SECOND);
     }

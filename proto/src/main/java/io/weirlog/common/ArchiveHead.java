@@ -23,7 +23,7 @@ public record ArchiveHead(
 
     /// The manifest, with a summary that lets a leader schedule its work without a request to the store.
     ///
-    /// @param sizeBytes of the objects that ended after the start when the manifest was written
+    /// @param sizeBytes the size of the objects that ended after the start when the manifest was written
     /// @param oldestEnd the end of the first of these objects
     /// @param oldestMillis the time from which retention counts that object's age
     public record Contents(

@@ -4,9 +4,9 @@ import java.util.Optional;
 
 /// How a replica must store a record before it counts towards the high watermark; a topic's `durability`.
 public enum Durability {
-    /// On stable storage: it survives the loss of power on every node at once.
+    /// A record is on stable storage, so it survives a power failure on all nodes at once.
     FSYNC("fsync"),
-    /// In the operating system's page cache: it survives the process, not the machine.
+    /// A record is in the operating system's page cache, so it survives a process crash but not a power failure.
     PAGE_CACHE("page-cache");
 
     private final String configValue;

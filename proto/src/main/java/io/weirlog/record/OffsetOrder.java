@@ -17,7 +17,7 @@ public final class OffsetOrder {
         this.endOffset = endOffset;
     }
 
-    /// Where the batches so far end.
+    /// Returns the end offset of the batches seen so far.
     public long nextOffset() {
         return nextOffset;
     }

@@ -26,11 +26,11 @@ public final class RecordReader {
     private final int recordCount;
 
     private int recordsRead;
-    /// Where the next byte is read.
+    /// The position of the next byte to read.
     private int at;
-    /// Where the current record starts, with its length.
+    /// The position of the current record's length field.
     private int recordAt;
-    /// Where the current record must end.
+    /// The position at which the current record must end.
     private int recordEnd;
     /// The position of the current record's offset delta, just after its timestamp.
     private int offsetDeltaAt;
@@ -177,7 +177,7 @@ public final class RecordReader {
         return records;
     }
 
-    /// Where in [#unpacked] the current record's key begins; meaningful only if [#hasKey].
+    /// Returns the position in [#unpacked] where the current record's key begins; meaningful only if [#hasKey].
     public int keyPosition() {
         return keyAt;
     }
@@ -192,7 +192,7 @@ public final class RecordReader {
         return recordEnd - recordAt;
     }
 
-    /// Where in [#unpacked] the current record begins.
+    /// Returns the position in [#unpacked] where the current record begins.
     int recordPosition() {
         return recordAt;
     }
@@ -202,7 +202,7 @@ public final class RecordReader {
         return offsetDeltaAt;
     }
 
-    /// Where in [#unpacked] the current record ends.
+    /// Returns the position in [#unpacked] where the current record ends.
     int recordEndPosition() {
         return recordEnd;
     }

@@ -2,7 +2,7 @@ package io.weirlog.record;
 
 import java.util.Optional;
 
-/// Whose clock a batch's timestamps come from; a topic's `message.timestamp.type`.
+/// The source of a batch's timestamps, as set by a topic's `message.timestamp.type`.
 public enum TimestampType {
     CREATE_TIME("CreateTime"),
     LOG_APPEND_TIME("LogAppendTime");

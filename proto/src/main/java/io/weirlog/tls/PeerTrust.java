@@ -56,7 +56,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             check(chain, host, check);
         } catch (PeerRefusedException e) {
-            // By name, because Netty is optional in this module.
+            // Compare the class name, because Netty is optional in this module.
             boolean isNative = engine != null && engine.getClass().getName().equals(NATIVE_ENGINE);
             throw isNative ? TlsContext.withAlert(e) : e;
         }

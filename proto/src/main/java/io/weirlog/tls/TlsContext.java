@@ -48,7 +48,7 @@ public final class TlsContext extends SslContext {
     private final Optional<String> jdkSetting;
     private volatile boolean fellBack;
 
-    /// @param builder has the managers of `keys`; its provider is replaced
+    /// @param builder a builder that has the managers of `keys`; its provider is replaced
     public TlsContext(TlsKeys keys, SslContextBuilder builder) throws SSLException {
         this.keys = keys;
         this.jdk = builder.sessionTimeout(SESSION_SECONDS_MAX)

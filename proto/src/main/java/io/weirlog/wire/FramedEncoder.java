@@ -127,7 +127,8 @@ final class FramedEncoder extends InputStream implements Drainable, KnownLength,
         return count;
     }
 
-    /// For transports that read instead of draining, as message compression does: one copy.
+    /// Copies the message once, for transports that read the stream instead of draining it, as message compression
+    /// does.
     private InputStream pull() throws IOException {
         if (pulled == null) {
             var bytes = new ByteArrayOutputStream(remaining);

@@ -53,7 +53,7 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
         }
     }
 
-    /// For transports that have memory of their own for each message.
+    /// Encodes a message for transports that have memory of their own for each message.
     public EncodedMessage encode(Framed<M> framed) throws IOException {
         return new FramedEncoder(framed, layout);
     }

@@ -180,7 +180,7 @@ public final class DirectoryMoves implements DirectoryMover.Demand {
         return directories.online().size() < config.dataDirectories().size();
     }
 
-    // For the mover.
+    // Methods for the mover.
 
     @Override
     public synchronized boolean isIdle() {

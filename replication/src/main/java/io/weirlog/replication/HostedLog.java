@@ -37,7 +37,7 @@ final class HostedLog implements CleanableLog {
         return log;
     }
 
-    /// What is below the high watermark is never truncated, on a leader as on a follower.
+    /// Records below the high watermark are never truncated, on a leader or a follower.
     @Override
     public Optional<Offset> cleanPointMax() {
         return switch (host.view()) {

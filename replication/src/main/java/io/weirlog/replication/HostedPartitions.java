@@ -118,7 +118,7 @@ public final class HostedPartitions {
 
     /// The partitions that are hosted now.
     public Set<TopicPartition> ids() {
-        // Not `Set.copyOf`: see `TopicPartition`.
+        // Avoid `Set.copyOf` here; `TopicPartition` explains why.
         return Collections.unmodifiableSet(new HashSet<>(hosts.keySet()));
     }
 

@@ -171,7 +171,7 @@ final class LogOpener {
                     bytes += name.endsWith(".log") ? storage.sizeBytes(directory.resolve(name)) : 0;
                 }
             } catch (IOException e) {
-                // It may have been deleted meanwhile, and this is an estimate.
+                // The directory may have been deleted meanwhile. The total is only an estimate.
                 LOG.debug("{} is not counted", directory, e);
             }
         }

@@ -261,8 +261,8 @@ final class PartitionLogs implements PartitionHost.Disk {
         });
     }
 
-    /// Takes the log from its replica for a move. If that succeeds, [#resume] or [#abandon] must follow. For the
-    /// owner thread.
+    /// Takes the log from its replica for a move. If that succeeds, [#resume] or [#abandon] must follow. Only the
+    /// owner thread may call it.
     boolean suspend(PartitionHost host, PartitionLog log) {
         var taken = host.handover().take(log);
         if (taken) {

@@ -85,7 +85,7 @@ final class RecoveryProgress {
         return true;
     }
 
-    /// @param bytes of all logs, opened or not
+    /// @param bytes the size of all logs, opened or not
     synchronized void total(long bytes) {
         totalBytes = OptionalLong.of(bytes);
     }

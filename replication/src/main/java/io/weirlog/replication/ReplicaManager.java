@@ -302,10 +302,10 @@ public final class ReplicaManager implements AutoCloseable {
         return append.outcome();
     }
 
-    /// Deletes the records before an offset in a partition that this broker leads; see [DeletionResult]. It comes on
-    /// any thread, possibly before this returns.
+    /// Deletes the records before an offset in a partition that this broker leads; see [DeletionResult]. The result
+    /// arrives on any thread, possibly before this returns.
     ///
-    /// @param before empty: all below the high watermark
+    /// @param before the first offset to keep, or empty for the high watermark
     public CompletableFuture<DeletionResult> deleteRecords(TopicPartition id, Optional<Offset> before) {
         var host = hosted.find(id);
         if (hosted.isClosing()) {

@@ -10,7 +10,7 @@ import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.ReplicaDamage;
 import java.util.List;
 
-/// Takes reports of damage in this broker's replicas, and serves the repairs of other brokers. For any thread.
+/// Takes reports of damage in this broker's replicas, and serves the repairs of other brokers. Thread-safe.
 public final class ReplicaRepairs {
     private final HostedPartitions hosted;
     private final ReplicaTransport transport;

@@ -83,7 +83,7 @@ public final class Access {
 
     /// As [#deleteUser(String)].
     ///
-    /// @param force does it even if this client loses a role with the right to change rules
+    /// @param force applies the change even if this client loses a role with the right to change rules
     /// @throws WeirlogException `UNKNOWN_USER`, or `WOULD_LOCK_OUT` without `force`
     public void deleteUser(String name, boolean force) {
         var request = DeleteUserRequest.newBuilder()
@@ -111,7 +111,7 @@ public final class Access {
     /// Creates a token that authenticates as the user until it expires or is revoked.
     ///
     /// @param lifetime at most 10 years
-    /// @param description what it is for; may be empty
+    /// @param description the token's purpose; may be empty
     public NewToken createToken(String user, Duration lifetime, String description) {
         var text = TokenTexts.random();
         var request = CreateTokenRequest.newBuilder()
@@ -137,7 +137,7 @@ public final class Access {
                 .getMetadataIndex());
     }
 
-    /// All tokens, expired ones included.
+    /// Lists all tokens, expired ones included.
     public List<TokenListing> listTokens() {
         var tokens = new ArrayList<TokenListing>();
         var pageToken = "";

@@ -1,7 +1,7 @@
 package io.weirlog.client;
 
-/// What an [AccessRule] allows or denies, as in Kafka. To allow [#READ], [#WRITE], [#DELETE] or [#ALTER] also allows
-/// [#DESCRIBE]; [#ALTER_CONFIGS] allows [#DESCRIBE_CONFIGS].
+/// The operation that an [AccessRule] allows or denies, as in Kafka. Allowing [#READ], [#WRITE], [#DELETE] or [#ALTER]
+/// also allows [#DESCRIBE]; [#ALTER_CONFIGS] allows [#DESCRIBE_CONFIGS].
 public enum AccessOperation {
     ALL,
     READ,

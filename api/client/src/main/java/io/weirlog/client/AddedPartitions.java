@@ -19,7 +19,7 @@ final class AddedPartitions {
     private final AtomicReference<Optional<DescribeClusterResponse>> answer = new AtomicReference<>(Optional.empty());
     private long askedNanos = System.nanoTime();
 
-    /// A topic as it is now.
+    /// A topic's current id and partition count.
     record Topic(String name, ByteString id, int partitions) {}
 
     AddedPartitions(Collection<String> topics, UnaryCalls calls) {

@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Where a broker listens. Written `host:port`, `[ipv6]:port`, or without the port for Weirlog's own, 7171.
+/// A broker's address, written `host:port` or `[ipv6]:port`. The port defaults to 7171.
 record Address(String host, int port) {
     private static final int DEFAULT_PORT = 7171;
     private static final Pattern FORM =

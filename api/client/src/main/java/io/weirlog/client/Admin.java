@@ -93,7 +93,7 @@ public final class Admin {
         return request;
     }
 
-    /// All topics.
+    /// Lists all topics.
     public List<TopicListing> listTopics() {
         var topics = new ArrayList<TopicListing>();
         var pageToken = "";
@@ -281,7 +281,7 @@ public final class Admin {
 
     /// Raises the cluster's feature level. Nodes cannot be downgraded to a version without that level afterwards.
     ///
-    /// @param featureLevel empty: the highest that every registered node supports
+    /// @param featureLevel the target level, or empty for the highest that every registered node supports
     /// @param dryRun only checks whether the upgrade is possible
     /// @throws WeirlogException `INVALID_REQUEST` that names the nodes which do not support it
     public FeatureUpgrade upgradeCluster(OptionalInt featureLevel, boolean dryRun) {

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// What all records of an acknowledged batch have in common.
+/// The result that all records of an acknowledged batch share.
 record BatchReceipt(PartitionRef partition, Appended appended) {
     OptionalLong baseOffset() {
         return appended.hasBaseOffset() ? OptionalLong.of(appended.getBaseOffset()) : OptionalLong.empty();

@@ -4,10 +4,10 @@ import io.weirlog.common.BrokerId;
 
 /// A broker of the cluster.
 ///
-/// @param address where clients reach it, `host:port`
+/// @param address the address for clients, `host:port`
 /// @param rack empty text if it has none
-/// @param fenced not serving now: it is starting, stopping or gone
-/// @param draining about to stop: its leaderships move away
+/// @param fenced whether the broker is starting, stopping or gone
+/// @param draining whether the broker is about to stop, so that its leaderships move away
 /// @param ledPartitions the number of partitions that it leads
 /// @param replicas the number of replicas that it hosts
 /// @param featureLevelMax the highest feature level that it supports

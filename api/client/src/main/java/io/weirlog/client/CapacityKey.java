@@ -1,6 +1,6 @@
 package io.weirlog.client;
 
-/// What a [CapacityQuota] limits.
+/// The resource that a [CapacityQuota] limits.
 public enum CapacityKey {
     /// A user's connections to each broker.
     CONNECTIONS,

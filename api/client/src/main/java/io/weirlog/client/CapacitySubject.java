@@ -1,6 +1,6 @@
 package io.weirlog.client;
 
-/// What a [CapacityQuota] applies to.
+/// The user or topics to which a [CapacityQuota] applies.
 public sealed interface CapacitySubject {
     record User(String name) implements CapacitySubject {}
 

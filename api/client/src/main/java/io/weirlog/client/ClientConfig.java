@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What all parts of one client share.
+/// The settings that all parts of one client share.
 ///
 /// @param bootstrap brokers to ask first; never empty
 /// @param metadataMaxAge how often to look for partitions that were added

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// The cluster as one of its nodes knows it.
 ///
 /// @param node the node that answered
-/// @param version of the node that answered
+/// @param version the version of the node that answered
 /// @param controllers the nodes that keep the metadata
 /// @param activeController the leader of the controller quorum; empty if unknown
 /// @param featureLevel the feature level in effect on all nodes

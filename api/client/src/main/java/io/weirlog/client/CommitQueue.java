@@ -41,7 +41,7 @@ final class CommitQueue {
         waiting.add(request);
     }
 
-    /// What to send now, if anything.
+    /// Returns the next commit to send, if any.
     Optional<Commit> next() {
         if (!underway.isEmpty() || waiting.isEmpty() || pausing) {
             return Optional.empty();

@@ -144,7 +144,7 @@ final class ConsumeStream {
     }
 
     private void ended(Problem problem) {
-        // In a group, the end overtakes queued records: they could not be committed and will be read again.
+        // In a group, the stream's end overtakes queued records: they could not be committed and will be read again.
         add(new Ended(problem), !inbox.controlFirst());
         inbox.atEnd().run();
         inbox.onArrival().run();

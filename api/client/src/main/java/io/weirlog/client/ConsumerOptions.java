@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a [Consumer] reads, and how.
+/// The partitions and settings of a [Consumer].
 ///
 /// ```
 /// ConsumerOptions.builder().topic("orders").build();

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// The state of the controller quorum, which stores the metadata.
 ///
 /// @param active the active controller; empty if there is none
-/// @param term of the newest election
+/// @param term the current Raft term
 /// @param logEnd one past the last entry of the metadata log
 /// @param commitEnd one past the last entry that is committed
 public record ControllersDescription(

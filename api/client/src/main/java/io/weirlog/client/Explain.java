@@ -69,14 +69,14 @@ public final class Explain {
         return ask(ExplainRequest.newBuilder().setQueue(queue));
     }
 
-    /// What is wrong with a broker, and why it should not be stopped.
+    /// Explains what is wrong with a broker, and why it should not be stopped.
     ///
     /// @throws WeirlogException `UNKNOWN_BROKER`
     public Explanation broker(BrokerId broker) {
         return ask(ExplainRequest.newBuilder().setBrokerId(broker.value()));
     }
 
-    /// What a transaction waits for, or why it was aborted.
+    /// Explains what a transaction waits for, or why it was aborted.
     ///
     /// @throws WeirlogException `UNKNOWN_TRANSACTIONAL_ID`
     public Explanation transaction(String transactionalId) {

@@ -1,6 +1,6 @@
 package io.weirlog.client;
 
-/// What an upgrade of the cluster did to its feature level.
+/// The change of the feature level in a cluster upgrade.
 ///
 /// @param before the level before the upgrade
 /// @param level the level after the upgrade; for a dry run, the level that it would reach

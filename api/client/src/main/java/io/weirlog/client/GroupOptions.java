@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a [GroupConsumer] reads, and how.
+/// The subscription and settings of a [GroupConsumer].
 ///
 /// ```
 /// GroupOptions.builder("shipping").topic("orders").build();

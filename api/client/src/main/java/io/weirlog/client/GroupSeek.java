@@ -2,7 +2,7 @@ package io.weirlog.client;
 
 import java.util.OptionalInt;
 
-/// @param partition empty: all partitions of the topic
+/// @param partition the partition, or empty for all partitions of the topic
 public record GroupSeek(String topic, OptionalInt partition, SeekTo to) {
     /// All partitions of a topic.
     public static GroupSeek topic(String topic, SeekTo to) {

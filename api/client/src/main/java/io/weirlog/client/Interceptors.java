@@ -16,7 +16,7 @@ final class Interceptors {
         this.all = all;
     }
 
-    /// The record as it is to be sent.
+    /// Returns the record after all interceptors have processed it.
     ProducerRecord onSend(ProducerRecord record) {
         return all.isEmpty() ? record : intercepted(record);
     }

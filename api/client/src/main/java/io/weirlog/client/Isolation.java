@@ -1,6 +1,6 @@
 package io.weirlog.client;
 
-/// What a reader sees of transactions.
+/// A consumer's isolation level for transactions.
 public enum Isolation {
     /// Reads all replicated records, including those of open and aborted transactions.
     READ_UNCOMMITTED(io.weirlog.v1.Isolation.ISOLATION_READ_UNCOMMITTED),

@@ -72,7 +72,7 @@ final class PartitionLane {
         /// Most records join a batch, and nothing else is to be done for them.
         static final Offer JOINED = new Offer(true, false, null);
 
-        /// Not taken, because small records like it have filled the open batch.
+        /// The record was not accepted, because similar small records have filled the open batch.
         static final Offer FULL = new Offer(false, false, null);
 
         private static final Offer NOT_TAKEN = new Offer(false, false, null);
@@ -81,9 +81,10 @@ final class PartitionLane {
     /// Whether a record may begin a batch, and with how much room.
     enum NewBatch {
         NONE,
-        /// As much as the partition's last batch took, within the lane's share of the memory.
+        /// The size of the partition's last batch, limited by the lane's share of the memory.
         LIKE_LAST,
-        /// For records that have just filled a batch of another partition. A topic has one such batch at a time.
+        /// The full batch size, for records that have just filled a batch of another partition. A topic has one
+        /// such batch at a time.
         FULL_SIZE
     }
 

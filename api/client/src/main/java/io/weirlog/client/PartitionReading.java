@@ -38,7 +38,7 @@ final class PartitionReading {
     /// Whether the start position is known to be resolved.
     private boolean confirmed;
     private boolean startUnknown;
-    /// Where to begin, if not where the options say.
+    /// The start position, if it overrides the consumer's options.
     private Optional<StartAt> ownStart = Optional.empty();
     private boolean paused;
     private boolean atEnd;

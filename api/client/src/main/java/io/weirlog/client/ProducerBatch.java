@@ -89,7 +89,7 @@ final class ProducerBatch {
         return createdNanos;
     }
 
-    /// Whether it takes more records; guarded by the lane's lock, as are the next four.
+    /// Returns whether the batch accepts more records. This method and the next four need the lane's lock.
     boolean isOpen() {
         return open;
     }
@@ -152,7 +152,7 @@ final class ProducerBatch {
         }
     }
 
-    /// Gives up the memory of a batch that is done.
+    /// Releases a completed batch's memory.
     synchronized void release() {
         released = true;
         if (encoded != null) {
@@ -269,7 +269,7 @@ final class ProducerBatch {
         this.answerDueNanos = answerDueNanos;
     }
 
-    /// When it was sent last.
+    /// Returns the time of the last send attempt.
     long sentNanos() {
         return sentNanos;
     }

@@ -2,5 +2,5 @@ package io.weirlog.client;
 
 /// The place of a batch in its producer's sequence.
 ///
-/// @param baseSequence of the first record
+/// @param baseSequence the sequence number of the first record
 record ProducerNumbers(ProducerIdentity producer, int baseSequence) {}

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 /// @param done were finished, since the queue was created
 /// @param dead were buried or have used all attempts, since the queue was created
 /// @param gone were removed unfinished, since the queue was created; see [QueueStatus#goneBy]
-/// @param oldestAge of the oldest unfinished job; empty if there is none
+/// @param oldestAge the age of the oldest unfinished job; empty if there is none
 public record QueueFigures(
         long ready,
         long leased,

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// @param topics with their priorities
+/// @param topics the priority of each topic
 /// @param idleWorkers the requests and streams that wait for a job
 public record QueueListing(
         String queue,

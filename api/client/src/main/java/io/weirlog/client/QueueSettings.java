@@ -87,7 +87,7 @@ public final class QueueSettings {
             return this;
         }
 
-        /// Where the queue begins in a topic that is added: earliest (default), latest, or a time.
+        /// Sets where the queue begins in a topic that is added: earliest (default), latest, or a time.
         public Builder start(StartAt start) {
             proto.setStart(ToProto.start(start));
             return this;

@@ -1,6 +1,6 @@
 package io.weirlog.client;
 
-/// What a [Quota] limits, on each broker.
+/// The rate that a [Quota] limits, on each broker.
 public enum QuotaKey {
     BYTES_WRITTEN_PER_SECOND,
     BYTES_READ_PER_SECOND,

@@ -2,7 +2,7 @@ package io.weirlog.client;
 
 import java.util.Optional;
 
-/// Whose use is limited: a user, a client id, or a client id of a user.
+/// The subject of a quota: a user, a client id, or a client id of a user.
 ///
 /// @param user empty for any user
 /// @param clientId empty for any client id

@@ -4,13 +4,14 @@ import io.weirlog.common.BrokerId;
 import java.time.Duration;
 import java.util.List;
 
-/// What a rebalance would do now.
+/// The moves that a rebalance would make now.
 ///
 /// @param moves the largest 1,000 of those between brokers
 /// @param betweenBrokers the partitions that get other replicas or another leader
 /// @param betweenDisks the replicas that go to another disk of their broker
 /// @param minDuration the least time that `reassignment.bytes.per.second` allows
-/// @param skippedPartitions stay, because they are being moved already or lack a leader or an in-sync replica
+/// @param skippedPartitions the partitions that stay, because they are being moved already or lack a leader or an
+///     in-sync replica
 public record RebalancePlan(
         List<Broker> brokers,
         List<ReplicaMove> moves,

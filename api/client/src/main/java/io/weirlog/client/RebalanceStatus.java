@@ -29,7 +29,7 @@ public record RebalanceStatus(
         inFlight = List.copyOf(inFlight);
     }
 
-    /// Whether it is running or paused.
+    /// Returns whether the rebalance is running or paused.
     public boolean isActive() {
         return state == RebalanceState.REBALANCE_STATE_RUNNING || state == RebalanceState.REBALANCE_STATE_PAUSED;
     }

@@ -56,7 +56,7 @@ final class RecordAccumulator {
         JOINED,
         /// The record was added, and the caller must wake the sender.
         WAKE,
-        /// Not taken: the producer is closed.
+        /// The record was not accepted, because the producer is closed.
         ENDED
     }
 

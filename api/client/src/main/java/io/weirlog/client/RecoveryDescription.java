@@ -42,7 +42,7 @@ public record RecoveryDescription(
 
     /// Why a partition is stopped.
     public enum Reason {
-        /// It waits for brokers, or its logs are being compared.
+        /// The partition waits for brokers, or its logs are being compared.
         WAITING,
         /// An operator must [choose][Recoveries#choose] one of its logs.
         CONFLICT,

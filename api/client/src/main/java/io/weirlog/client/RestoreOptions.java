@@ -3,7 +3,7 @@ package io.weirlog.client;
 import java.util.List;
 import java.util.Optional;
 
-/// Says what [Backups#restore] brings back.
+/// Selects the data that [Backups#restore] restores.
 ///
 /// @param backup a backup's name or its cluster's id; absent for a topic of this cluster
 /// @param topic a name, or the id of a deleted topic; absent for the whole cluster

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/// Says how [Backups#restore] works. Everything but [#DEFAULT] needs feature level 4.
+/// The settings of [Backups#restore]. Everything but [#DEFAULT] needs feature level 4.
 ///
 /// @param time chooses the last checkpoint up to then, also for a topic that still exists
 /// @param configs replace those of each restored topic

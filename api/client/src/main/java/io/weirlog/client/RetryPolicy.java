@@ -19,7 +19,7 @@ record RetryPolicy(Backoff backoff) {
 
     private static final double JITTER_SPREAD = 0.4;
 
-    /// What to do now.
+    /// The action to take after a failure.
     sealed interface Decision {}
 
     /// Try again after `delayMillis`, with fresh metadata if `refreshMetadata`.

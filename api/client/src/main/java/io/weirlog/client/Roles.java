@@ -51,7 +51,7 @@ public final class Roles {
 
     /// Gives a user a role. Does nothing if the user has it.
     ///
-    /// @param force does it even if this client loses the right to change rules
+    /// @param force applies the change even if this client loses the right to change rules
     /// @throws WeirlogException `UNKNOWN_ROLE`, or `WOULD_LOCK_OUT` without `force`
     public void grant(String role, String user, boolean force) {
         var request = GrantRoleRequest.newBuilder()
@@ -66,7 +66,7 @@ public final class Roles {
 
     /// Takes a granted role from a user. Does nothing if the user does not have it.
     ///
-    /// @param force does it even if this client loses the right to change rules
+    /// @param force applies the change even if this client loses the right to change rules
     /// @throws WeirlogException `UNKNOWN_ROLE`, or `WOULD_LOCK_OUT` without `force`
     public void revoke(String role, String user, boolean force) {
         var request = RevokeRoleRequest.newBuilder()

@@ -40,11 +40,11 @@ final class RoutedConsumer implements Consumer {
     /// The partitions read outside the home stream. The polling thread writes the map, and [#close] also reads it.
     private final Map<PartitionRef, StreamConsumer> away = Collections.synchronizedMap(new LinkedHashMap<>());
 
-    /// All streams but the home.
+    /// All streams except the home stream.
     private final Set<StreamConsumer> others = new HashSet<>();
     /// The streams that read from followers.
     private final Set<StreamConsumer> nearby = new HashSet<>();
-    /// Until when partitions stay with their leaders.
+    /// The time until which each partition is read only from its leader.
     private final Map<PartitionRef, Long> leaderUntilNanos = new HashMap<>();
     private final LeaderTrials trials;
 

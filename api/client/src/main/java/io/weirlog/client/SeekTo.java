@@ -7,7 +7,7 @@ public sealed interface SeekTo {
     /// Seeks to a position that does not depend on the committed offset.
     record Position(StartAt position) implements SeekTo {}
 
-    /// At the first record of this age or younger.
+    /// Seeks to the first record of this age or younger.
     record Age(Duration age) implements SeekTo {
         public Age {
             Checks.notNegative("age", age);

@@ -44,7 +44,7 @@ public final class SelfService {
     /// Makes a token that is valid until it expires, is revoked, or the password changes.
     ///
     /// @param lifetime at most 366 days
-    /// @param description what it is for; may be empty
+    /// @param description the token's purpose; may be empty
     /// @throws WeirlogException `NOT_ALLOWED` unless this client logs in by password
     public NewToken createToken(Duration lifetime, String description) {
         var text = TokenTexts.random();
@@ -70,7 +70,7 @@ public final class SelfService {
                 .getMetadataIndex());
     }
 
-    /// All tokens of this user, expired ones included.
+    /// Lists all tokens of this user, expired ones included.
     public List<TokenListing> listTokens() {
         var tokens = new ArrayList<TokenListing>();
         var request = ListOwnTokensRequest.newBuilder();

@@ -12,9 +12,9 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// How a batch ends that is not acknowledged.
     enum Fate {
         NOT_APPENDED,
-        /// Not appended, and a later one is, or may be: sending it again would change the order.
+        /// The batch was not appended, but a later one was or may have been. Resending it would reorder records.
         OVERTAKEN,
-        /// It may be in the log.
+        /// The batch may be in the log.
         UNKNOWN
     }
 

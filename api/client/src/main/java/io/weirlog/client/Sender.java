@@ -74,7 +74,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         thread.start();
     }
 
-    /// Runs it on the sender's thread.
+    /// Runs the event on the sender's thread.
     void post(Runnable event) {
         mailbox.add(event);
         wake();
@@ -234,7 +234,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var unencodable = batch.unencodable();
         if (unencodable.isPresent()) {
             if (inWindow) {
-                // Remove it from the window, or it would be retried forever.
+                // Remove the batch from the window, or it would be retried forever.
                 completions.end(lane.window().rejected(batch), unencodable.get());
             } else {
                 completions.failNotAppended(batch, unencodable.get());

@@ -60,9 +60,9 @@ public record SettingsDescription(List<Setting> settings, List<Stored> stored, L
     public enum Scope {
         /// Only in the node's own configuration, with a restart.
         RESTART,
-        /// At run time, for the cluster.
+        /// The key can change at run time, for the cluster.
         CLUSTER,
-        /// At run time, for the cluster or for one node.
+        /// The key can change at run time, for the cluster or for one node.
         NODE
     }
 }

@@ -43,7 +43,7 @@ final class SingleUser {
             throw new IllegalStateException("another thread is using this " + what);
         }
         if (ended) {
-            // It was closed after the first check, and the cleanup may already have run.
+            // Another thread closed this object after the first check, and the cleanup may already have run.
             lock.unlock();
             checkOpen();
         }

@@ -191,7 +191,7 @@ final class StreamConsumer extends ReadingConsumer {
                 ? Address.tryParse(problem.getMetadataOrDefault("leader_address", ""))
                 : Optional.<Address>empty();
         if (elsewhere.isPresent()) {
-            // Its position may mean nothing: the broker could not look it up.
+            // The partition's position may be invalid, because the broker could not look it up.
             reading.troubled(System.nanoTime());
             reading.complained();
             ledElsewhere.put(reading.partition(), elsewhere.get());

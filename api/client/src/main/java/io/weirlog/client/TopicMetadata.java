@@ -18,7 +18,7 @@ final class TopicMetadata {
     private final ByteString idBytes;
     /// Made once, so that sending a record need not make its own.
     private final List<PartitionRef> refs;
-    /// By partition; those without a leader are missing.
+    /// The leader of each partition. Leaderless partitions have no entry.
     private final Map<Integer, LeaderDescription> leaders;
 
     private TopicMetadata(String name, TopicId id, List<PartitionRef> refs, Map<Integer, LeaderDescription> leaders) {
@@ -29,7 +29,7 @@ final class TopicMetadata {
         this.leaders = Map.copyOf(leaders);
     }
 
-    /// @param leaders by partition; those without a leader are missing
+    /// @param leaders the leader of each partition that has one
     TopicMetadata(String name, TopicId id, int partitionCount, Map<Integer, LeaderDescription> leaders) {
         this(
                 name,

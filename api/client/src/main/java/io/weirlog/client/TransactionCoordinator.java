@@ -23,7 +23,7 @@ import java.util.function.Function;
 final class TransactionCoordinator {
     private final TransactionOptions options;
     private final UnaryCalls calls;
-    /// Where the coordinator is, as the last answer said.
+    /// The coordinator's address from the last response.
     private Optional<Address> coordinator = Optional.empty();
     /// A coordinator that did not respond. Other brokers may still reach it and forward requests.
     private Optional<Address> silent = Optional.empty();

@@ -1,9 +1,9 @@
 package io.weirlog.client;
 
-/// Who or what ended a transaction.
+/// The cause that ended a transaction.
 public enum TransactionEnder {
     PRODUCER,
-    /// It was open for longer than its timeout.
+    /// The transaction was open for longer than its timeout.
     TIMEOUT,
     /// Another instance of the producer has taken over.
     TAKEOVER,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes a producer from one transaction to the next. For one thread at a time.
+/// Takes a producer from one transaction to the next. Must be used by one thread at a time.
 ///
 /// ```
 /// nobody --init--> idle --begin--> open --committed, or aborted--> idle

@@ -15,7 +15,7 @@ import java.util.List;
 /// @param parts the records, in non-empty groups that are each appended atomically
 /// @param replies to the event's request, or to earlier ones that were left waiting
 public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies) {
-    /// What has to be certain before a reply is given.
+    /// The condition that must be confirmed before a reply is sent.
     public enum Basis {
         /// The reply reflects the latest state. Its records must be committed, and the leadership confirmed.
         STATE,

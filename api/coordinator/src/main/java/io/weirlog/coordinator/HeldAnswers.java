@@ -22,7 +22,7 @@ public class HeldAnswers<A> {
 
     private record Held<A>(Offset end, List<A> answers) {}
 
-    /// @param epoch in which the machine was loaded and appends
+    /// @param epoch the leader epoch in which the machine was loaded and appends
     /// @param end one past the last record that it was loaded from
     public HeldAnswers(LeaderEpoch epoch, Offset end) {
         this.epoch = epoch;

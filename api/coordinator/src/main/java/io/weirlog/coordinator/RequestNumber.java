@@ -1,4 +1,4 @@
 package io.weirlog.coordinator;
 
-/// Says which request a reply belongs to. Means something to one machine only.
+/// Matches a reply to its request. It is valid only within one machine.
 public record RequestNumber(long value) {}

@@ -30,7 +30,7 @@ public final class QuotaProblems {
 
     /// The problem advises no retry, because partitions do not go away by themselves.
     ///
-    /// @param message of the metadata machine
+    /// @param message the metadata machine's message
     public static Problem partitions(String message, String topic) {
         return Problems.problem(
                 Status.Code.RESOURCE_EXHAUSTED,
@@ -39,7 +39,7 @@ public final class QuotaProblems {
                 Map.of("quota", CapacityKey.PARTITIONS.text(), "topic", ServerProblems.shortened(topic)));
     }
 
-    /// @param pattern of the limited topics, such as `shop-*`
+    /// @param pattern the pattern of the limited topics, such as `shop-*`
     public static Problem storedBytes(String topic, String pattern, long usedBytes, long maxBytes) {
         return Problems.retryAfterMillis(
                 Problems.problem(

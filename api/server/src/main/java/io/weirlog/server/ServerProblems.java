@@ -87,7 +87,7 @@ public final class ServerProblems {
                         "high_watermark", end.toString()));
     }
 
-    /// For an offset that a group commits.
+    /// Returns the error for committing an offset beyond the partition's end.
     public static Problem commitBeyondEnd(String topic, int partition, long offset, long end) {
         return Problems.problem(
                 Status.Code.OUT_OF_RANGE,
@@ -101,7 +101,7 @@ public final class ServerProblems {
                         "high_watermark", Long.toString(end)));
     }
 
-    /// For a deletion of records, which may go up to the high watermark.
+    /// Returns the error for deleting records beyond the high watermark.
     public static Problem beyondHighWatermark(long offset, Offset start, Offset end) {
         return Problems.problem(
                 Status.Code.OUT_OF_RANGE,

@@ -14,7 +14,7 @@ public final class Uuids {
         return ByteString.copyFrom(id.toBytes());
     }
 
-    /// Empty unless it has 16 bytes.
+    /// Returns empty unless the input has exactly 16 bytes.
     public static Optional<TopicId> topicId(ByteString bytes) {
         return uuid(bytes).map(TopicId::new);
     }
@@ -23,7 +23,7 @@ public final class Uuids {
         return ByteString.copyFrom(new TopicId(id).toBytes());
     }
 
-    /// Empty unless it has 16 bytes.
+    /// Returns empty unless the input has exactly 16 bytes.
     public static Optional<UUID> uuid(ByteString bytes) {
         return bytes.size() == TopicId.BYTES
                 ? Optional.of(TopicId.fromBytes(bytes.toByteArray()).value())

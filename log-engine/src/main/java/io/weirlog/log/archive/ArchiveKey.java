@@ -8,9 +8,10 @@ import java.util.regex.Pattern;
 
 /// The name of an object in a partition's folder: `<prefix>/topics/<archive id>/<partition>/<version>-<random>.<kind>`.
 ///
-/// @param version of the head that the upload builds on. The object can only be committed while that head is current
-/// @param random drawn for each attempt, so that no key is written twice (A3). A page may have its
-///     [Manifest#digest] instead
+/// @param version the version of the head that the upload builds on. The object can only be committed while that head
+///     is current
+/// @param random drawn for each attempt, so that no key is written twice (A3). A page may have its [Manifest#digest]
+///     instead
 public record ArchiveKey(long version, long random, Kind kind) {
     private static final Pattern NAME = Pattern.compile("(\\d{1,18})-([0-9a-f]{16})\\.(records|page|manifest)");
 

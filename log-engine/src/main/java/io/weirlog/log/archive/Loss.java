@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /// A manifest, page or object that the store lacks or has damaged.
 ///
 /// @param offsets the records that cannot be read because of it
-/// @param problem for operators; it names the key
+/// @param problem a message for operators that names the key
 public record Loss(String key, OffsetRange offsets, String problem) {
     @FunctionalInterface
     interface Read<T> {

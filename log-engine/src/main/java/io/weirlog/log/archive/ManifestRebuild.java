@@ -104,7 +104,7 @@ record ManifestRebuild(
 
     /// Returns the [Placeholder] for a hole in a lost part. The head's last upload bounds the age of its records.
     ///
-    /// @param otherBytes of the part's other objects
+    /// @param otherBytes the size of the part's other objects
     Manifest.Page placeholder(Loss lost, OffsetRange hole, long otherBytes) {
         var kind = epochAt(hole.from()).isPresent()
                 ? Placeholder.ALL_EPOCHS

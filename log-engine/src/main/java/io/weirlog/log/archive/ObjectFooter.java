@@ -31,7 +31,7 @@ public record ObjectFooter(Offset start, Offset end, List<Block> blocks, List<Ab
     ///
     /// @param start the end of the previous block, or the object's start
     /// @param end the end of the last batch
-    /// @param position of the first byte in the object
+    /// @param position the position of the first byte in the object
     public record Block(
             Offset start,
             Offset end,

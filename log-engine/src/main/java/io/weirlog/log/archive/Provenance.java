@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /// Facts from outside the store that distinguish a partition's objects from those of other histories.
 ///
-/// @param archiveIds of the topics from which this one was restored
+/// @param archiveIds the archive ids of the topics from which this one was restored
 /// @param epochs returns the leader epoch of a committed offset, if a replica knows it
 public record Provenance(
         List<TopicId> archiveIds, Optional<Restore> restore, Function<Offset, Optional<LeaderEpoch>> epochs) {
@@ -17,7 +17,7 @@ public record Provenance(
 
     /// The source's objects are this partition's up to `end`. Later ones continue the source's own history.
     ///
-    /// @param folder of the source's partition
+    /// @param folder the folder of the source's partition
     public record Restore(String folder, Offset end) {}
 
     boolean confirms(ArchivedObject object) {

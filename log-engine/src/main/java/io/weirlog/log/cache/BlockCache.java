@@ -35,7 +35,7 @@ final class BlockCache {
     /// The least recently used block comes first.
     private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
-    /// These two include downloads in flight, and removed blocks that are still pinned.
+    /// These two counters include downloads in flight, and removed blocks that are still pinned.
     private long usedBytes;
     private int usedBlocks;
     private boolean isTimerSet;

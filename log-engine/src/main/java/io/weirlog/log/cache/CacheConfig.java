@@ -2,8 +2,8 @@ package io.weirlog.log.cache;
 
 /// The limits of an [ArchiveCache].
 ///
-/// @param bytesMax of the blocks on disk; a larger block is cached alone
-/// @param memoryBytesMax of the manifests, footers and results of searches on the heap
+/// @param bytesMax the maximum size of the blocks on disk; a larger block is cached alone
+/// @param memoryBytesMax the maximum size of the manifests, footers and results of searches on the heap
 /// @param readAheadBlocks downloaded ahead of each reader while the cache has spare room
 /// @param holdMillis how long a new block is kept for the reader that needed it, even if others wait for room
 /// @param retryMillis how long readers get a download's failure before it is tried again

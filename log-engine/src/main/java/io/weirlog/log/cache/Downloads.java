@@ -24,7 +24,7 @@ final class Downloads {
     private final Executor executor;
     private final ScheduledExecutorService timers;
     private final Map<Object, Download> byKey = new ConcurrentHashMap<>();
-    /// These two show whether the queues for a thread and for room advance.
+    /// These two counters show whether the queues for a thread and for room advance.
     private final AtomicLong successes = new AtomicLong();
     private final AtomicLong storedBlocks = new AtomicLong();
 

@@ -28,7 +28,7 @@ final class IndexCache {
     private final MemoryCache<Manifest> epochs;
     private final MemoryCache<Searched> searches;
 
-    /// @param manifestKey of the manifest that named it
+    /// @param manifestKey the key of the manifest that lists the object
     /// @param successors the starts of the next few objects
     record OpenObject(ObjectReader reader, String manifestKey, List<Offset> successors) {}
 

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class CommittedWalk {
     private final LogFiles log;
 
-    /// By producer id: the first offset of each transaction that was not committed, with its last one.
+    /// The first and last offsets of each uncommitted transaction, by producer id.
     private final Map<Long, TreeMap<Long, Long>> excluded = new HashMap<>();
 
     /// The end of the first pass. A running broker may append more, and the outcome of those batches is unknown.

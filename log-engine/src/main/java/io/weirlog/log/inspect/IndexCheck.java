@@ -84,7 +84,7 @@ final class IndexCheck {
         }
     }
 
-    /// Takes the segment's next batch.
+    /// Processes the segment's next batch.
     void pass(RecordBatch batch, int position) {
         while (nextTime < times.size() && times.get(nextTime).lastOffset() < batch.lastOffset()) {
             checkTime();

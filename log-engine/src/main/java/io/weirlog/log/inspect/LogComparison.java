@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param fromOffset the first offset that both have
 /// @param toOffset one past the last offset that was compared and is the same
-/// @param bytes of the batches that are the same
-/// @param difference the first one, in the second log; empty if there is none
+/// @param bytes the size of the matching batches
+/// @param difference the first difference, in the second log; empty if there is none
 public record LogComparison(long fromOffset, long toOffset, long batches, long bytes, Optional<Finding> difference) {
 
     /// @param upTo nothing from this offset on is compared

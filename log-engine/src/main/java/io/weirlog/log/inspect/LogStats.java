@@ -12,9 +12,9 @@ import java.util.OptionalLong;
 
 /// The sizes and counts of one log. Only readable batches are counted.
 ///
-/// @param startOffset of the first segment
+/// @param startOffset the base offset of the first segment
 /// @param endOffset one past the last record
-/// @param logBytes of all segments, indexes not counted
+/// @param logBytes the size of all segments, indexes not counted
 /// @param unpackedBytes the size of the batches without compression
 /// @param producers as of the newest snapshot that can be read
 /// @param firstTimestampMillis the earliest time of a record; empty if none has one

@@ -101,7 +101,7 @@ public final class LogVerifier {
         findings.addAll(transactions.finish());
     }
 
-    /// What is wrong with a batch; empty if nothing is.
+    /// Describes a batch's defect, or returns an empty string if it is valid.
     private String problemOf(RecordBatch batch) {
         if (!batch.crcIsValid()) {
             return "the CRC is wrong";

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 /// One producer's state in a snapshot.
 ///
 /// @param lastBatch empty if the producer's epoch has only a marker yet
-/// @param timestampMillis of its last batch or marker
-/// @param coordinatorEpoch of its last marker
+/// @param timestampMillis the timestamp of its last batch or marker
+/// @param coordinatorEpoch the coordinator epoch of its last marker
 /// @param transactionStart the first offset of its open transaction
 public record ProducerEntry(
         long producerId,

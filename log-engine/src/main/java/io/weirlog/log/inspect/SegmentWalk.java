@@ -61,12 +61,12 @@ public final class SegmentWalk implements AutoCloseable {
         return RecordBatch.at(bytes, at);
     }
 
-    /// Where the current batch begins; after the last, where it ended.
+    /// Returns the file position of the current batch, or after the last batch its end.
     public int position() {
         return at;
     }
 
-    /// What is wrong with the bytes after the last batch; empty if there are none.
+    /// Reports any trailing bytes after the last batch.
     public Optional<Finding> restProblem() {
         var left = bytes.limit() - at;
         if (left == 0) {

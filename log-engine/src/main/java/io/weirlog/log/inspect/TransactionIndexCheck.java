@@ -34,7 +34,7 @@ final class TransactionIndexCheck {
         }
     }
 
-    /// Takes the segment's next batch.
+    /// Processes the segment's next batch.
     void pass(RecordBatch batch) {
         while (at < entries.limit() && entries.getLong(at + LAST_AT) < batch.lastOffset()) {
             find("has no marker in the log");

@@ -20,7 +20,7 @@ final class DirectReads {
 
     private DirectReads() {}
 
-    /// By reflection, because the compiler warns of the module `jdk.unsupported`.
+    /// Uses reflection, because the compiler warns about the module `jdk.unsupported`.
     private static Optional<OpenOption> findOption() {
         try {
             var options = Class.forName("com.sun.nio.file.ExtendedOpenOption");

@@ -42,7 +42,7 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
     private boolean closed;
 
     private record Kernel(int major, int minor) {
-        /// @param version as `uname -r` has it
+        /// @param version the kernel version as `uname -r` prints it
         static Optional<Kernel> of(String version) {
             var numbers = version.split("[^0-9]+", 3);
             try {
@@ -88,7 +88,7 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
         }
     }
 
-    /// @param version as `uname -r` has it
+    /// @param version the kernel version as `uname -r` prints it
     public static boolean isReliable(String system, String version) {
         return system.toLowerCase(Locale.ROOT).equals("linux")
                 && Kernel.of(version)

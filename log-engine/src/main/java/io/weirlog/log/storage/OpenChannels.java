@@ -14,14 +14,14 @@ public final class OpenChannels {
     private static final Logger LOG = LoggerFactory.getLogger(OpenChannels.class);
 
     private final int openMax;
-    /// In the order in which they were opened, or last found in use.
+    /// The open channels, in the order in which they were opened, or last found in use.
     private final Set<ReopenedChannel> open = new LinkedHashSet<>();
 
     public OpenChannels(int openMax) {
         this.openMax = openMax;
     }
 
-    /// Not to be called under a channel's lock: the locks of others are taken.
+    /// The caller must not hold a channel's lock, because this method locks other channels.
     void opened(ReopenedChannel channel) {
         for (var surplus : add(channel)) {
             try {

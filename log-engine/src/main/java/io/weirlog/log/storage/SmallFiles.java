@@ -125,7 +125,7 @@ public final class SmallFiles {
                 write(storage, temporary(file), copyOf(found), false);
             } else if (copied.isPresent() && !Arrays.equals(found, copied.get())) {
                 LOG.warn("{} is damaged, and is restored from {}", file, temporary(file));
-                // In place, because a replacement would overwrite the copy.
+                // Write the file in place, because a replacement would overwrite the copy.
                 try (var out = storage.openForWrite(file)) {
                     out.write(0, ByteBuffer.wrap(copied.get()));
                     storage.syncSmall(file, out);

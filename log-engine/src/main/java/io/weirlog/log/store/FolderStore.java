@@ -71,7 +71,7 @@ public final class FolderStore implements ObjectStore {
                     storage.delete(file);
                 }
             } catch (NoSuchFileException _) {
-                // Its put has just finished.
+                // The put that owned this file has just finished.
             }
         }
     }

@@ -7,6 +7,6 @@ public sealed interface AccessDecision {
     /// @param by a rule that allows it
     record Allowed(AccessRule by) implements AccessDecision {}
 
-    /// @param by a rule that denies it; empty: no rule allows it
+    /// @param by the matching deny rule, or empty if no rule allows the operation
     record Denied(Optional<AccessRule> by) implements AccessDecision {}
 }

@@ -86,7 +86,7 @@ public final class AccessImage {
         return rules.decisions();
     }
 
-    /// In the order of their entities.
+    /// Returns the quotas, sorted by entity.
     public Collection<Quota> quotas() {
         return quotas.values();
     }

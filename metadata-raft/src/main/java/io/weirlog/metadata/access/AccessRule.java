@@ -33,7 +33,7 @@ public record AccessRule(
         return principalType == PrincipalType.ROLE;
     }
 
-    /// The same rule for that role.
+    /// Returns a copy of this rule for the given role.
     public AccessRule forRole(String role) {
         return new AccessRule(resource, PrincipalType.ROLE, role, host, operation, allow);
     }
@@ -43,7 +43,7 @@ public record AccessRule(
         return ORDER.compare(this, that);
     }
 
-    /// For people: "ann may READ topics orders-* from 10.0.0.0/8".
+    /// Returns text such as "ann may READ topics orders-* from 10.0.0.0/8".
     @Override
     public String toString() {
         var user = principal.equals(EVERYBODY) ? "everybody" : principal;

@@ -7,9 +7,9 @@ import java.util.HexFormat;
 /// A bearer token that Weirlog has issued, which authenticates its holder as `user`. Its text encodes at least 32
 /// random bytes and cannot be guessed, so an unsalted hash suffices.
 ///
-/// @param sha256 of the text
+/// @param sha256 the hash of the text
 /// @param expiresAt in whole milliseconds
-/// @param description what it is for; may be empty
+/// @param description the token's purpose; may be empty
 /// @param selfIssued whether its user has created it: then it ends when the user's password changes
 public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, String description, boolean selfIssued) {
     public static final int HASH_BYTES = 32;
@@ -33,7 +33,7 @@ public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, St
         return idOf(sha256.toByteArray());
     }
 
-    /// @param sha256 of a token's text
+    /// @param sha256 the hash of a token's text
     public static String idOf(byte[] sha256) {
         return HexFormat.of().formatHex(sha256, 0, Math.min(ID_BYTES, sha256.length));
     }

@@ -2,7 +2,7 @@ package io.weirlog.metadata.access;
 
 import java.util.Locale;
 
-/// What a [CapacityQuota] limits.
+/// The resource that a [CapacityQuota] limits.
 public enum CapacityKey {
     /// A user's connections to each broker.
     CONNECTIONS,

@@ -21,7 +21,7 @@ public final class CapacityQuotas {
         this.quotas = quotas;
     }
 
-    /// In the order of their subjects.
+    /// Returns the quotas, sorted by subject.
     public Collection<CapacityQuota> all() {
         return quotas.values();
     }

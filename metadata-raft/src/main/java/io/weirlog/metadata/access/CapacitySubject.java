@@ -1,6 +1,6 @@
 package io.weirlog.metadata.access;
 
-/// What a [CapacityQuota] applies to. Users sort before topics.
+/// The user or topics to which a [CapacityQuota] applies. Users sort before topics.
 public sealed interface CapacitySubject extends Comparable<CapacitySubject> {
     /// Each user without a quota of their own.
     record DefaultUser() implements CapacitySubject {}

@@ -2,7 +2,7 @@ package io.weirlog.metadata.access;
 
 /// The resources that a rule is about.
 ///
-/// @param name of one resource, or what the names begin with; a literal `*` is every name
+/// @param name a resource's name or a name prefix; a literal `*` is every name
 /// @param prefix whether every name that begins with `name` is meant
 public record ResourcePattern(ResourceType type, String name, boolean prefix) implements Comparable<ResourcePattern> {
     /// Stands for every name in a literal pattern.
@@ -33,7 +33,7 @@ public record ResourcePattern(ResourceType type, String name, boolean prefix) im
         return byName != 0 ? byName : Boolean.compare(prefix, that.prefix);
     }
 
-    /// For people: "topic orders", "topics orders-*", "every group", "the cluster".
+    /// Returns text such as "topic orders", "topics orders-*", "every group", "the cluster".
     @Override
     public String toString() {
         if (type == ResourceType.CLUSTER) {

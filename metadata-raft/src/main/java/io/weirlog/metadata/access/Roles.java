@@ -15,9 +15,9 @@ public final class Roles {
 
     private static final TreePSet<String> NONE = TreePSet.empty(Comparator.naturalOrder());
 
-    /// Has every role, also one without users.
+    /// Contains every role, including those without users.
     private final TreePMap<String, TreePSet<String>> usersByRole;
-    /// The same grants, for decisions. Has no user without a role.
+    /// The grants indexed by user, for access decisions. Users without a role have no entry.
     private final TreePMap<String, TreePSet<String>> rolesByUser;
 
     private final int grantCount;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 final class RuleIndex {
     private final Map<ResourceType, Patterns> byType = new EnumMap<>(ResourceType.class);
 
-    /// @param rules of one principal
+    /// @param rules the rules of one principal
     RuleIndex(Collection<AccessRule> rules) {
         var byPattern = new TreeMap<ResourcePattern, List<AccessRule>>();
         rules.forEach(rule -> byPattern

@@ -16,7 +16,7 @@ final class RuleTable {
     private static final TreePSet<AccessRule> NO_RULES = TreePSet.empty(Comparator.naturalOrder());
 
     private final TreePMap<String, PrincipalRules> ofUsers;
-    /// Has only roles that exist.
+    /// The rules by role. Only existing roles have an entry.
     private final TreePMap<String, PrincipalRules> ofRoles;
     private final Roles roles;
     private final int count;

@@ -24,8 +24,8 @@ public final class BalanceMachine {
 
     private static final long WATCH_MILLIS = 10_000;
 
-    /// @param millis of a monotonic clock
-    /// @param wallMillis since 1970
+    /// @param millis the time of a monotonic clock
+    /// @param wallMillis milliseconds since 1970
     public record Input(MetadataImage image, Survey survey, BalanceSettings settings, long millis, long wallMillis) {}
 
     /// A replica belongs in this data directory, whether it exists already or is about to be created.

@@ -23,7 +23,8 @@ import java.util.function.Predicate;
 /// No partition ends with another number of replicas, or in fewer racks.
 public final class BalancePlanner {
     private static final double MIB = 1 << 20;
-    /// In the order of [Replica]'s weights. Traffic changes quickly, and leaderships even out the rest without copies.
+    /// The dimensions are in the order of [Replica]'s weights. Traffic changes quickly, and leaderships even out
+    /// the rest without copies.
     private static final List<Dimension> OF_REPLICAS = List.of(
             new Dimension(16, 0.05, MIB, false), new Dimension(1, 0.05, 1, true), new Dimension(1, 0.15, MIB, false));
 

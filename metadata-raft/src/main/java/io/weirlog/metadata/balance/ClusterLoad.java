@@ -18,7 +18,7 @@ import java.util.Optional;
 /// @param diskPercent how full a plan may make a disk
 public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int diskPercent) {
     public enum Role {
-        /// Takes replicas and gives them away.
+        /// The broker can gain and lose replicas.
         OPEN,
         /// Keeps its replicas and takes no others: it is cordoned, or a disk has failed.
         CLOSED,
@@ -28,7 +28,7 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
         LEAVING
     }
 
-    /// @param replicas with their disks; only a broker with several disks needs them
+    /// @param replicas the replicas with their disks; only a broker with several disks needs them
     public record Broker(
             BrokerId id,
             Optional<String> rack,
@@ -56,7 +56,7 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
         }
     }
 
-    /// @param survey with details
+    /// @param survey a survey that includes replica details
     public static ClusterLoad of(MetadataImage image, Survey survey, List<BrokerId> removed, int diskPercent) {
         var brokers = image.brokers().stream()
                 .map(broker -> new Broker(

@@ -23,7 +23,7 @@ record Dimension(double importance, double tolerance, double meanMin, boolean wh
         }
     }
 
-    /// @param width as a fraction of the tolerance
+    /// @param width the band's width as a fraction of the tolerance
     Band band(double mean, double width) {
         double scale = Math.max(mean, meanMin);
         double low = mean - scale * tolerance * width;

@@ -51,7 +51,7 @@ final class DiskPlanner {
 
     private DiskPlanner() {}
 
-    /// @param moves between brokers, which come first
+    /// @param moves the moves between brokers, which come first
     static List<DiskMove> plan(ClusterLoad load, List<Move> moves) {
         var fixed = load.partitions().stream()
                 .filter(partition -> !partition.movable())

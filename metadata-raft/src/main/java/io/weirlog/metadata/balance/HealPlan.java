@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 public record HealPlan(List<Move> moves, Map<ReplicaId, Obstacle> blocked) {
     public static final HealPlan NONE = new HealPlan(List.of(), Map.of());
 
-    /// @param survey with details
-    /// @param overdue replicas that have been out of sync for long. Those that are online stay: they are
-    ///     catching up, or refuse to follow because their leader lacks committed records (R12)
+    /// @param survey a survey that includes replica details
+    /// @param overdue replicas that have been out of sync for long. Those that are online stay: they are catching
+    ///     up, or refuse to follow because their leader lacks committed records (R12)
     public static HealPlan of(MetadataImage image, Survey survey, Collection<ReplicaId> overdue, int diskPercent) {
         var offline = overdue.stream()
                 .filter(replica -> !survey.isOnline(replica.broker(), replica.partition()))

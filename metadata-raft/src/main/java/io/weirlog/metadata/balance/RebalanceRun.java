@@ -68,9 +68,9 @@ final class RebalanceRun {
         return (state == State.RUNNING && (stage == Stage.PLAN || stage == Stage.PLAN_DISKS)) || disks.isBusy(broker);
     }
 
-    /// Returns the rebalance as it should be next.
+    /// Returns the rebalance's next state.
     ///
-    /// @param missing the brokers that are away, and have not been for long
+    /// @param missing the brokers that have been down only briefly
     /// @param directories gets the requests to brokers
     RebalanceImage step(Input now, RebalanceImage rebalance, List<BrokerId> missing, List<Placement> directories) {
         var step = new Step(now, rebalance);

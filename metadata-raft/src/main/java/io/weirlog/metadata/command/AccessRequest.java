@@ -77,7 +77,7 @@ public sealed interface AccessRequest {
     ///     that password was changed meanwhile, so a delayed request cannot undo an administrator's reset.
     record ChangeOwnPassword(UserCredentials user, SecretBytes loginKey) implements AccessRequest {}
 
-    /// @param token a self-issued one
+    /// @param token a self-issued token
     /// @param loginKey as in [ChangeOwnPassword]
     record CreateOwnToken(AccessToken token, SecretBytes loginKey) implements AccessRequest {}
 
@@ -94,7 +94,7 @@ public sealed interface AccessRequest {
 
     /// Changes some of a subject's limits; the others stay.
     ///
-    /// @param owner empty: the owner stays
+    /// @param owner the new owner, or empty to keep the current one
     record AlterCapacityQuota(
             CapacitySubject subject, Map<CapacityKey, Long> set, Set<CapacityKey> delete, Optional<String> owner)
             implements AccessRequest {

@@ -53,9 +53,9 @@ public sealed interface ArchiveRequest {
 
     /// Creates a topic that continues the archive of a topic in a checkpoint.
     ///
-    /// @param topic with a new id
-    /// @param archiveId of the source; ignored without heads
-    /// @param firstEpoch of all partitions, after the epochs of all archived records
+    /// @param topic the topic, with a new id
+    /// @param archiveId the archive id of the source; ignored without heads
+    /// @param firstEpoch the first leader epoch of all partitions, after the epochs of all archived records
     /// @param nextProducerIdMin keeps new producers from getting the ids in archived batches
     /// @param origin absent below feature level 4. It needs heads only if `heads` is empty
     record RestoreTopic(
@@ -87,7 +87,7 @@ public sealed interface ArchiveRequest {
 
     /// Creates a topic that continues the archive of a deleted topic of this cluster.
     ///
-    /// @param topic with a new id
+    /// @param topic the topic, with a new id
     record UndeleteTopic(NewTopic topic, TopicId deleted) implements ArchiveRequest {}
 
     /// Forgets the heads of the topics that were deleted at this metadata index or before.

@@ -6,13 +6,13 @@ public enum ElectionReason {
     PREFERRED,
     /// An unclean election was requested (R12).
     UNCLEAN,
-    /// Its topic's configs allow a leader that they did not allow before.
+    /// The topic's configs now allow a leader that they did not allow before.
     CONFIGS_CHANGED,
     /// A reassignment removed a replica, possibly the leader.
     REASSIGNED,
-    /// Its leader went out of service.
+    /// The partition's leader went out of service.
     LEADER_GONE,
-    /// Its leader is about to stop, and another could take over.
+    /// The partition's leader is about to stop, and another could take over.
     DRAINING,
     /// The leader restarted, and must not continue the leader epoch of its previous incarnation (R1).
     NEW_LIFE,

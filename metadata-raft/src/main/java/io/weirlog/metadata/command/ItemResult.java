@@ -6,7 +6,7 @@ public sealed interface ItemResult {
 
     /// The item changed nothing. The other items are not affected.
     ///
-    /// @param reason of the first problem found
+    /// @param reason the reason of the first problem found
     /// @param message a human-readable description of all problems found
     record Refused(RejectReason reason, String message) implements ItemResult {}
 }

@@ -33,8 +33,10 @@ public sealed interface MetadataCommand {
     /// @param features the feature levels that the broker supports
     /// @param bootId identifies the page cache that holds the broker's unsynced writes. It changes after a reboot
     ///     or a failed sync; empty if unknown
-    /// @param generations of the directories that could be read, by their ids: see [RecordGeneration]
-    /// @param metadataIndex of the newest metadata that the broker had when it asked; empty up to version 0.2.0
+    /// @param generations the generations of the directories that could be read, by their ids: see
+    ///     [RecordGeneration]
+    /// @param metadataIndex the index of the newest metadata that the broker had when it asked; empty up to version
+    ///     0.2.0
     record RegisterBroker(
             RequestId requestId,
             BrokerId brokerId,
@@ -119,7 +121,7 @@ public sealed interface MetadataCommand {
 
     /// Records the data directories of some of a broker's replicas.
     ///
-    /// @param version of the broker's recorded directories on which these changes are based
+    /// @param version the version of the broker's recorded directories on which these changes are based
     /// @param directories an empty value makes a replica's directory unknown
     record AssignDirectories(
             RequestId requestId,
@@ -136,7 +138,7 @@ public sealed interface MetadataCommand {
     /// Sets and removes the run-time values of node keys.
     ///
     /// @param node empty for the whole cluster
-    /// @param expiryMillis of the values in `set`; empty if they are permanent
+    /// @param expiryMillis the expiry time of the values in `set`; empty if they are permanent
     /// @param nowMillis the proposer's time. The machine has no clock, and drops expired values by this one
     record AlterSettings(
             RequestId requestId,
@@ -155,11 +157,11 @@ public sealed interface MetadataCommand {
     /// Forgets a fenced broker that holds no replicas.
     record UnregisterBroker(RequestId requestId, BrokerId brokerId, BrokerEpoch epoch) implements MetadataCommand {}
 
-    /// Changes the in-sync sets of partitions that a broker leads, or removes the broker from those of partitions whose
-    /// logs have failed. Each change is a separate compare-and-set (R9).
+    /// Changes the in-sync sets of partitions that a broker leads, or removes the broker from those of partitions
+    /// whose logs have failed. Each change is a separate compare-and-set (R9).
     ///
     /// @param leader the requesting broker
-    /// @param leaderBrokerEpoch of its registration
+    /// @param leaderBrokerEpoch the epoch of its registration
     /// @param changes at most `MetadataLimits.ISR_CHANGES_PER_COMMAND_MAX`
     record AlterIsr(RequestId requestId, BrokerId leader, BrokerEpoch leaderBrokerEpoch, List<IsrChange> changes)
             implements MetadataCommand {
@@ -269,7 +271,7 @@ public sealed interface MetadataCommand {
     /// Adds partitions to a topic, with its replication factor.
     ///
     /// @param partitions the new total, which must exceed the current number
-    /// @param replicas of each partition added, preferred leader first; empty to have them placed
+    /// @param replicas the replicas of each partition added, preferred leader first; empty to have them placed
     record CreatePartitions(RequestId requestId, TopicRef topic, int partitions, List<List<BrokerId>> replicas)
             implements MetadataCommand {
         public CreatePartitions {

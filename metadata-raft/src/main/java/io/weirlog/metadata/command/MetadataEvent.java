@@ -56,7 +56,7 @@ public sealed interface MetadataEvent {
         }
     }
 
-    /// @param version that the broker's recorded directories have now
+    /// @param version the version that the broker's recorded directories have now
     /// @param directories the changes; an empty value makes a replica's directory unknown
     record DirectoriesAssigned(BrokerId broker, long version, Map<TopicPartition, Optional<UUID>> directories)
             implements MetadataEvent {

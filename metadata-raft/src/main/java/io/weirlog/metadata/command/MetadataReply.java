@@ -44,7 +44,7 @@ public sealed interface MetadataReply {
 
     /// Nothing was changed.
     ///
-    /// @param reason of the first problem found
+    /// @param reason the reason of the first problem found
     /// @param message a human-readable description of all problems found
     record Rejected(RejectReason reason, String message) implements MetadataReply {}
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Where one partition is to move.
+/// The reassignment of one partition.
 ///
 /// @param target the target replicas, preferred leader first; empty to cancel the reassignment in progress
 /// @param plannedAt the partition epoch that the target was derived from. From feature level 4 on it must still hold

@@ -9,7 +9,7 @@ public sealed interface RestoreStep {
     /// deleted entries.
     record Begun(String backup, long checkpointMillis) implements RestoreStep {}
 
-    /// @param fingerprints of users, tokens, roles, rules, quotas or settings
+    /// @param fingerprints the fingerprints of users, tokens, roles, rules, quotas or settings
     /// @param last whether all entries of the backup are back now
     record Entries(String backup, List<Long> fingerprints, boolean last) implements RestoreStep {
         public Entries {

@@ -31,7 +31,7 @@ final class BrokerReturns {
     /// The incarnation in which each broker was last seen in service.
     private final Map<BrokerId, UUID> served = new HashMap<>();
 
-    /// @param image from before the registration, which may still fail or be repeated
+    /// @param image the metadata from before the registration, which may still fail or be repeated
     void registers(MetadataImage image, RegisterBroker next) {
         var id = next.brokerId();
         var former = image.broker(id).orElse(null);

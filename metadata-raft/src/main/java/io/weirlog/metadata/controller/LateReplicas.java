@@ -51,8 +51,8 @@ public final class LateReplicas {
         this.freshMillis = sessionMillis / 2;
     }
 
-    /// Takes a broker's heartbeat. Returns the changes to propose in its name, at most those of one command; no more
-    /// are returned until [#proposalEnded].
+    /// Processes a broker's heartbeat. Returns the changes to propose in its name, at most those of one command; no
+    /// more are returned until [#proposalEnded].
     public List<IsrChange> heard(
             MetadataImage image, long nowMillis, BrokerId broker, BrokerEpoch epoch, List<DiskDelay> disks) {
         if (!isRegistered(image, broker, epoch)) {

@@ -186,7 +186,7 @@ public final class LogElections {
     }
 
     /// @param image the newest metadata
-    /// @param reports by broker; a log that is offline or still opening is missing
+    /// @param reports the log ends by broker; a log that is offline or still opening is missing
     public Proposals decide(
             MetadataImage image, Survey survey, Map<BrokerId, Map<TopicPartition, LogEnd>> reports, long nowMillis) {
         endHolds(image, nowMillis);

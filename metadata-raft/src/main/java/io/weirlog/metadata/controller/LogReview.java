@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /// Two histories may have given the same leader epoch to different records. So the review also compares the last batch
 /// that two logs should share by their epochs.
 public final class LogReview {
-    /// @param checksums of the batches that end at the [probed][#probes] offsets, except deleted or compacted ones
+    /// @param checksums the checksums of the batches that end at the [probed][#probes] offsets, except deleted or
+    ///     compacted ones
     public record Log(LogEnd end, Map<Long, Long> checksums) {
         BrokerId broker() {
             return end.broker();
@@ -54,7 +55,7 @@ public final class LogReview {
     private final PartitionReview review;
     private final Map<BrokerId, Log> logs;
 
-    /// @param logs of the replicas that have answered in the partition's current leader epoch
+    /// @param logs the logs of the replicas that have answered in the partition's current leader epoch
     public LogReview(MetadataImage image, TopicPartition id, Map<BrokerId, Log> logs) {
         this.image = image;
         this.id = id;

@@ -12,14 +12,14 @@ import java.util.TreeMap;
 /// Used by one thread at a time.
 public final class RecentChanges {
     private final int eventsMax;
-    /// By the index of the log entry.
+    /// The events of each log entry, keyed by its index.
     private final TreeMap<Long, List<MetadataEvent>> changes = new TreeMap<>();
     private int events;
     /// All changes after this index are in `changes`.
     private long keptAfter;
     private MetadataImage newest = MetadataImage.EMPTY;
 
-    /// What a follower needs next.
+    /// The next item to send to a follower.
     public sealed interface Next {
         /// The follower is up to date.
         record Nothing() implements Next {}

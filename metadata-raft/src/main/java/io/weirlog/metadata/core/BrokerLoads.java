@@ -54,9 +54,9 @@ final class BrokerLoads {
         return counts;
     }
 
-    /// How much is placed on a broker.
+    /// A broker's load for replica placement.
     ///
-    /// @param replicas of all partitions
+    /// @param replicas the number of replicas that it hosts
     /// @param preferredLeaders the number of partitions whose preferred leader is this broker
     record BrokerLoad(int replicas, int preferredLeaders) {
         static final BrokerLoad NONE = new BrokerLoad(0, 0);

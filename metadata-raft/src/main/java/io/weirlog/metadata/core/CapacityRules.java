@@ -74,7 +74,7 @@ final class CapacityRules {
         return switch (subject) {
             case CapacitySubject.DefaultUser() -> Optional.empty();
             case CapacitySubject.User(var name) -> AccessChecks.principalProblem(name);
-            // These are no topic names, but topic names can begin with them.
+            // These prefixes are not valid topic names, but topic names can begin with them.
             case CapacitySubject.Topics(var prefix) when List.of("", ".", "..").contains(prefix) -> Optional.empty();
             case CapacitySubject.Topics(var prefix) ->
                 TopicNames.problem(prefix).map(problem -> "no topic can have this prefix: " + problem);

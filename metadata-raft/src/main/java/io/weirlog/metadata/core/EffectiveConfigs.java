@@ -30,7 +30,7 @@ public final class EffectiveConfigs {
                 .toList();
     }
 
-    /// The value as it is written.
+    /// Returns a config's unparsed value.
     public String text(String name) {
         return text(key(name));
     }

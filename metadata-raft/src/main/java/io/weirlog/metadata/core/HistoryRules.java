@@ -37,7 +37,7 @@ final class HistoryRules {
 
     private HistoryRules() {}
 
-    /// @param formerIndex of the command before this one
+    /// @param formerIndex the index of the command before this one
     static Decision alter(MetadataState state, MetadataCommand.AlterHistory command, long formerIndex) {
         var era = era(command.requestId(), formerIndex);
         return switch (command.request()) {

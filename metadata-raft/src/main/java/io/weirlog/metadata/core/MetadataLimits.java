@@ -4,7 +4,7 @@ package io.weirlog.metadata.core;
 public final class MetadataLimits {
     private MetadataLimits() {}
 
-    /// As in Kafka: with the partition number and a separator it still fits a file name.
+    /// Kafka's limit, which leaves room in a file name for a separator and the partition number.
     public static final int TOPIC_NAME_CHARS_MAX = 249;
 
     public static final int PARTITIONS_PER_TOPIC_MAX = 10_000;

@@ -20,7 +20,7 @@ import java.util.List;
 public final class MetadataMachine {
     private MetadataMachine() {}
 
-    /// @param index of `command`, above that of `state`: see [MetadataState#indexOf]
+    /// @param index the index of `command`, above that of `state`: see [MetadataState#indexOf]
     public static Applied apply(MetadataState state, long index, MetadataCommand command) {
         var current = state.advancedTo(index);
         var earlier = current.requests().find(command.requestId());

@@ -83,7 +83,7 @@ public final class MetadataState {
         return nodes.history();
     }
 
-    /// In the order of their ids.
+    /// Returns the brokers, sorted by id.
     public TreePMap<BrokerId, BrokerImage> brokers() {
         return nodes.brokers();
     }

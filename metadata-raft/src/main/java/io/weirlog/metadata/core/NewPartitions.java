@@ -12,7 +12,7 @@ import java.util.List;
 /// A range of partitions to create. Explicit replica assignments are validated; otherwise replicas are placed here.
 ///
 /// @param first the number of the first new partition
-/// @param replicas of each, preferred leader first; empty to have them placed
+/// @param replicas each partition's replicas, preferred leader first; empty to have them placed
 record NewPartitions(int first, int count, int replicationFactor, List<List<BrokerId>> replicas) {
 
     void check(MetadataState state, CommandProblems problems) {

@@ -46,7 +46,7 @@ record NodeChecks(RejectReason reason, String node, CommandProblems problems) {
         }
     }
 
-    /// @param level that the cluster works at
+    /// @param level the cluster's feature level
     void checkFeatures(FeatureRange features, int level) {
         if (features.min() < FeatureRange.FIRST_LEVEL || features.max() < features.min()) {
             problems.add(reason, "%s: no feature levels from %s to %s", node, features.min(), features.max());

@@ -35,7 +35,7 @@ final class ReplicaSpread {
     private final List<List<BrokerId>> partitions = new ArrayList<>();
 
     /// @param candidates in a fixed order, which breaks ties
-    /// @param racks of any broker
+    /// @param racks returns the rack of any broker
     ReplicaSpread(List<Candidate> candidates, Function<BrokerId, Optional<String>> racks) {
         this.candidates = candidates;
         this.racks = racks;

@@ -16,7 +16,7 @@ import org.pcollections.TreePMap;
 /// [MetadataLimits#REQUEST_WINDOW_ENTRIES] entries after its own: the log index is the only clock that all
 /// voters share.
 public final class RequestLog {
-    /// @param index of the log entry that was answered
+    /// @param index the index of the log entry that was answered
     /// @param subject what the request was about ([RequestSubject]); empty if it was answered before
     ///     [Feature#REQUESTS_ARE_TOLD_APART]
     public record Answer(RequestId requestId, long index, MetadataReply reply, OptionalInt subject) {
@@ -55,7 +55,7 @@ public final class RequestLog {
         return new RequestLog(byIndex.plus(answer.index(), answer), byRequest.plus(answer.requestId(), answer));
     }
 
-    /// Without the answers that are out of the window at `index`.
+    /// Returns a copy without the answers that are out of the window at `index`.
     RequestLog expiredAt(long index) {
         var log = this;
         while (!log.byIndex.isEmpty() && index - log.byIndex.firstKey() >= MetadataLimits.REQUEST_WINDOW_ENTRIES) {
@@ -65,7 +65,7 @@ public final class RequestLog {
         return log;
     }
 
-    /// In the order of the log.
+    /// Returns the answers in log order.
     public Collection<Answer> answers() {
         return byIndex.values();
     }

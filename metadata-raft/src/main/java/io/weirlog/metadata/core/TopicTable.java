@@ -103,7 +103,7 @@ public final class TopicTable {
         return loads.of(broker);
     }
 
-    /// In the order of their names: the iteration order that all voters share.
+    /// Returns the topics sorted by name, so that all voters iterate in the same order.
     public Collection<TopicImage> byNames() {
         return new Listing(ids);
     }

@@ -53,7 +53,7 @@ public record BrokerImage(
         this(id, epoch, rack, endpoints, fenced, draining, incarnation, directories, features, bootId, Cordon.NONE);
     }
 
-    /// Whether it gets no new replicas, because it or all its data directories are cordoned.
+    /// Returns whether the broker gets no new replicas, because it or all its data directories are cordoned.
     public boolean isCordoned() {
         return cordon.broker()
                 || (!directories.isEmpty() && cordon.directories().containsAll(directories));

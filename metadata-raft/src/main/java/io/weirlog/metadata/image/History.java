@@ -17,7 +17,8 @@ public record History(long origin, List<Era> eras, long skipped, Recovery recove
     /// @param afterIndex the last index of the era before
     public record Era(long id, long afterIndex) {}
 
-    /// Where a position lies. If the metadata are known to be the newest, the last three all mean that they went back.
+    /// A position's relation to this history. If the metadata are known to be current, the last three values all
+    /// indicate a rollback.
     public enum Relation {
         /// The position is a past or the present state of this history.
         CONTAINED,
@@ -39,7 +40,7 @@ public record History(long origin, List<Era> eras, long skipped, Recovery recove
         eras = List.copyOf(eras);
     }
 
-    /// @param index that this history has reached
+    /// @param index the index that this history has reached
     public Relation relationTo(HistoryPosition position, long index) {
         long end = index;
         for (var era : eras.reversed()) {

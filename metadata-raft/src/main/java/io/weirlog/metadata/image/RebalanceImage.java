@@ -64,7 +64,7 @@ public record RebalanceImage(long id, long version, State state, Goal goal, Prog
 
     /// A reassignment, followed by the election of the preferred leader. With equal lists it is only the election.
     ///
-    /// @param sizeBytes of one replica
+    /// @param sizeBytes the size of one replica
     public record Move(
             TopicPartition partition,
             List<BrokerId> from,

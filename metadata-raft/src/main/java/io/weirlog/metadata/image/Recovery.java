@@ -17,17 +17,18 @@ public record Recovery(boolean open, Cause cause, List<BrokerId> awaited, List<B
     /// A recovery raises each leader epoch by at least this much.
     public static final int EPOCH_MARGIN = 10_000;
 
-    /// @param forced whether `metadata force-single` opened the recovery, and not a node that had seen other metadata
-    /// @param atMillis since 1970
-    /// @param formerIndex that the metadata had before
+    /// @param forced whether `metadata force-single` opened the recovery, and not a node that had seen other
+    ///     metadata
+    /// @param atMillis the opening time in milliseconds since 1970
+    /// @param formerIndex the index that the metadata had before
     /// @param seenIndex the highest index that a node has presented from another history; 0 if none has
     /// @param takesHeads whether `archive resume --newer-heads` is unfinished
     public record Cause(boolean forced, long atMillis, long formerIndex, long seenIndex, boolean takesHeads) {}
 
     /// The logs that brokers had and the metadata did not list. Each list holds the first thousand entries.
     ///
-    /// @param topics that were unknown. Their configs are lost, and perhaps their last partitions
-    /// @param logs counts all of them
+    /// @param topics the topics that were unknown. Their configs are lost, and perhaps their last partitions
+    /// @param logs the total number of such logs
     public record Adopted(List<TopicId> topics, List<TopicPartition> partitions, long logs) {
         public static final Adopted NONE = new Adopted(List.of(), List.of(), 0);
         private static final int LISTED_MAX = 1_000;

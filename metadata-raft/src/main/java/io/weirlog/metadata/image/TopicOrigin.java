@@ -11,7 +11,7 @@ import org.pcollections.TreePMap;
 
 /// The checkpoint from which a topic was restored.
 ///
-/// @param heads of the source. They have contents only while records remain to be copied
+/// @param heads the heads of the source. They have contents only while records remain to be copied
 /// @param folders the archive ids of the source and its ancestors, whose objects the topic may name
 /// @param finished whether the topic's records and its readers' offsets are back
 public record TopicOrigin(

@@ -127,7 +127,7 @@ public final class MetadataFiles {
         return new VoterHistory(voter, term(), voters, image.history(), image.index(), false);
     }
 
-    /// Takes one line of a dump.
+    /// Receives one line of a dump.
     @FunctionalInterface
     public interface LineConsumer {
         void accept(Map<String, Object> line) throws IOException;
@@ -180,7 +180,7 @@ public final class MetadataFiles {
 
     /// The metadata after one entry of the log.
     ///
-    /// @param index of that entry
+    /// @param index the index of that entry
     /// @param hash equal on all voters at the same index (M2)
     /// @param uncertainEntries the number of later entries, which this disk alone may not prove to be committed
     public record Known(long index, String hash, long uncertainEntries, MetadataImage image) {

@@ -29,8 +29,8 @@ public final class SoleVoter {
 
     /// @param voter the remaining voter
     /// @param former the voters before the change
-    /// @param index of the last entry that it holds
-    /// @param term of that entry
+    /// @param index the index of the last entry that it holds
+    /// @param term the term of that entry
     /// @param recovers whether the cluster starts with an open recovery
     public record Result(BrokerId voter, List<BrokerId> former, long index, long term, boolean recovers) {}
 

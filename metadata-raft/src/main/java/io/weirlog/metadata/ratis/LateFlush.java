@@ -25,7 +25,7 @@ final class LateFlush {
     /// A voter's view of its own log and of the other voters' progress.
     ///
     /// @param flushedEnd one past the last entry on its own disk
-    /// @param matchEnds of all other voters; empty unless it leads
+    /// @param matchEnds the replicated log ends of all other voters; empty unless it leads
     record Sight(long logEnd, long flushedEnd, Map<BrokerId, Long> matchEnds) {}
 
     LateFlush(long timeoutMillis) {

@@ -57,7 +57,7 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         /// @param bytes a command, encoded; read-only
         record Command(long index, long term, ByteBuffer bytes) implements Entry {}
 
-        /// @param voters from this entry on
+        /// @param voters the voters from this entry on
         /// @param leaving the old voter set, which also votes while the change is in progress (joint consensus)
         /// @param addresses where each of the voters is reached
         record Voters(
@@ -73,7 +73,7 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         record CommitNote(long index, long term, long commitEnd) implements Entry {}
     }
 
-    /// @param bytes from `position` to the last byte that is not zero
+    /// @param bytes the length from `position` to the last byte that is not zero
     /// @param entriesBehind the number of intact entries after the damage; if there are any, it is not a torn write
     public record Damage(long position, long bytes, String problem, int entriesBehind) {}
 

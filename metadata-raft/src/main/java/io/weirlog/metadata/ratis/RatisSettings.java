@@ -58,7 +58,7 @@ final class RatisSettings {
     }
 
     private static void elections(RaftProperties properties, boolean single, int timeoutMillis) {
-        // These two hold until VoterWatch takes over.
+        // These two timeouts apply until VoterWatch takes over.
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeoutMillis / 2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(timeoutMillis));
         long roundMillis = Math.max(1_000, timeoutMillis);

@@ -60,7 +60,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private volatile MetadataState state = MetadataState.EMPTY;
 
     private volatile @Nullable SnapshotFile snapshotFile;
-    /// Where Ratis gathers a snapshot from another voter.
+    /// The directory in which Ratis receives a snapshot from another voter.
     private volatile @Nullable Path received;
 
     /// @param checks is notified of each applied command

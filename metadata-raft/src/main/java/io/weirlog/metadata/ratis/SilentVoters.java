@@ -26,7 +26,7 @@ final class SilentVoters {
         /// @param silenceMillis the time since each follower's last response
         record Leads(Map<BrokerId, Long> silenceMillis) implements Sight {}
 
-        /// It hears from a leader, or does not vote.
+        /// This node hears from a leader, or does not vote.
         record Follows() implements Sight {}
 
         record Searches(Set<BrokerId> others) implements Sight {}

@@ -61,7 +61,7 @@ final class VoterRequests implements ServerInterceptor {
     private volatile boolean closed;
 
     /// @param directory where Ratis keeps this voter's votes, log and snapshots, in directories of their own
-    /// @param syncedIndex of the last entry that is on disk
+    /// @param syncedIndex the index of the last entry that is on disk
     VoterRequests(RaftPeerId self, Path directory, LongSupplier syncedIndex, ForeignVoters foreign) {
         this.foreign = foreign;
         this.self = self;

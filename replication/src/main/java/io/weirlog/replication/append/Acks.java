@@ -2,10 +2,11 @@ package io.weirlog.replication.append;
 
 /// When an append is answered (Kafka's `acks`).
 public enum Acks {
-    /// Once the leader has written the batch, without waiting for a sync.
+    /// The append is acknowledged once the leader has written the batch, without waiting for a sync.
     NONE,
-    /// Once the leader's own copy is as safe as the topic's durability says.
+    /// The append is acknowledged once the leader's own copy meets the topic's durability.
     LEADER,
-    /// Once all in-sync replicas meet the topic's durability, so that the high watermark has passed the batch.
+    /// The append is acknowledged once all in-sync replicas meet the topic's durability, so that the high watermark
+    /// has passed the batch.
     ALL
 }

@@ -130,7 +130,7 @@ public record AppendCommand(
                 obstacle);
     }
 
-    /// Gives the batch's memory back and answers that nothing was appended.
+    /// Releases the batch's memory, and answers that nothing was appended.
     public void refuse(AppendRefusal refusal) {
         batch.close();
         complete(new AppendResult.NotAppended(refusal));

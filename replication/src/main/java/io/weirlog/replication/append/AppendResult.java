@@ -16,7 +16,7 @@ public sealed interface AppendResult {
 
     /// This attempt appended the batch.
     ///
-    /// @param recordCount of an imported batch, the number of offsets that it takes
+    /// @param recordCount for an imported batch, the number of offsets that it takes
     /// @param acknowledgedBy the number of replicas that hold it to the topic's durability; 0 with [Acks#NONE]
     record Appended(
             Offset baseOffset,

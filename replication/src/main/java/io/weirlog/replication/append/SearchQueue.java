@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Paces the repeated batches that a leader must search in its log. A small request can cause thousands of reads, and
-/// the shard's other partitions wait for them. For the owner thread.
+/// the shard's other partitions wait for them. Only the owner thread may call it.
 public final class SearchQueue {
     static final int WAITING_MAX = 10_000;
     /// Waiting batches hold memory that all appends of the broker share. A larger batch waits alone.

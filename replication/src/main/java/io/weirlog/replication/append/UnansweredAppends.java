@@ -17,7 +17,7 @@ import java.util.function.Function;
 ///    +--abandoned: not appended--> answered; the shard skips it
 /// ```
 ///
-/// For any thread.
+/// Thread-safe.
 ///
 /// @param <M> a partition, as the shard knows it
 public final class UnansweredAppends<M> {

@@ -29,7 +29,8 @@ sealed interface DivergenceCheck {
 
     record StartOver(Offset start) implements DivergenceCheck {}
 
-    /// @param droppedDeletesEnd of the follower's log
+    /// @param droppedDeletesEnd the offset before which compaction has removed tombstones and markers from the
+    ///     follower's log
     static DivergenceCheck of(
             LogOutline leader, Optional<LeaderEpoch> lastEpoch, Offset logEnd, Offset droppedDeletesEnd) {
         var check = compare(leader, lastEpoch, logEnd, droppedDeletesEnd);

@@ -14,7 +14,7 @@ public sealed interface FollowerMessage {
     /// @param leaderEpoch must equal the leader's current epoch (R6)
     /// @param brokerEpoch the follower's broker epoch; its acknowledgements count only for that registration
     ///     (KIP-903)
-    /// @param lastEpoch of the follower's log; empty if it knows none
+    /// @param lastEpoch the last leader epoch of the follower's log; empty if it knows none
     /// @param droppedDeletesEnd see [LogOutline#droppedDeletesEnd]; beyond the log's end while it is being copied
     /// @param answersProbes whether the follower's version knows [LeaderMessage.Probe]
     record Open(

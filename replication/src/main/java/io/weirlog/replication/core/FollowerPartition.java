@@ -85,7 +85,7 @@ public class FollowerPartition {
     /// behind earlier messages, and is stale if the follower has opened again meanwhile.
     private int unansweredOpenings;
 
-    /// @param knownHighWatermark of the former role, or from the checkpoint
+    /// @param knownHighWatermark the high watermark of the former role, or from the checkpoint
     /// @param lastSession the newest session that this broker has opened for the partition
     public FollowerPartition(
             Options options, LogOutline log, Offset knownHighWatermark, StreamSession lastSession, long nowMillis) {

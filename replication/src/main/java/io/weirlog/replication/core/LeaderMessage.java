@@ -36,7 +36,7 @@ public sealed interface LeaderMessage {
 
     /// Whole batches that continue what was sent before.
     ///
-    /// @param batches as they lie in the leader's log, at least one
+    /// @param batches batches as stored in the leader's log, at least one
     record Batches(StreamSession session, ByteBuffer batches, Progress progress) implements LeaderMessage {}
 
     /// The watermark or the log's start has moved.

@@ -46,7 +46,7 @@ public class LeaderPartition {
     /// @param lagMillisMax `replica.lag.time.max.ms`: a follower that lags for longer leaves the in-sync set
     public record Options(BrokerId self, Durability durability, long lagMillisMax) {}
 
-    /// What a leader knows of its partition's replicas.
+    /// A leader's view of its partition's replicas.
     record Replicas(InSyncSet inSync, Followers followers, InSyncRules rules) {
         private static Replicas of(Options options, PartitionMetadata metadata, LogOutline log, long nowMillis) {
             var inSync = new InSyncSet(metadata);
@@ -58,7 +58,7 @@ public class LeaderPartition {
 
     private final Options options;
     private final LogOutline log;
-    /// Where the records of this epoch begin.
+    /// The first offset of this leader epoch.
     private final Offset epochStart;
 
     private final InSyncSet inSync;
@@ -71,7 +71,7 @@ public class LeaderPartition {
 
     /// Takes over a log in which the epoch has been begun, durably (R4).
     ///
-    /// @param knownHighWatermark what the replica knew as a follower, or from its checkpoint
+    /// @param knownHighWatermark the high watermark that the replica knew as a follower, or from its checkpoint
     public LeaderPartition(
             Options options, PartitionMetadata metadata, LogOutline log, Offset knownHighWatermark, long nowMillis) {
         this(options, log, knownHighWatermark, Replicas.of(options, metadata, log, nowMillis));

@@ -98,7 +98,7 @@ final class LeadershipProof {
         }
     }
 
-    /// To be called whenever the in-sync set may have changed.
+    /// Must be called whenever the in-sync set may have changed.
     void settle(List<LeaderEffect> effects) {
         boolean byAll =
                 inSync.maximal().stream().allMatch(replica -> replica.equals(self) || answered.contains(replica));

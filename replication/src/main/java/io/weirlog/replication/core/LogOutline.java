@@ -36,7 +36,7 @@ public interface LogOutline {
     /// One past the last record.
     Offset end();
 
-    /// Everything before it is on stable storage. Truncation lowers it.
+    /// Returns the offset before which the log is on stable storage. Truncation lowers it.
     Offset syncedEnd();
 
     Optional<LeaderEpoch> latestEpoch();
@@ -50,7 +50,8 @@ public interface LogOutline {
     /// Returns the offset before which compaction has dropped deletes; see [DroppedDeletes].
     Offset droppedDeletesEnd();
 
-    /// Where a replica without records begins to copy this log, if the archive has the records before.
+    /// Returns the offset where a replica without records begins to copy this log, if the archive has the records
+    /// before.
     default Optional<Offset> tailStart() {
         return Optional.empty();
     }

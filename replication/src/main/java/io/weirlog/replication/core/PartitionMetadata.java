@@ -23,8 +23,8 @@ public record PartitionMetadata(
         Map<BrokerId, Standing> brokers) {
     /// The registration state of a replica's broker.
     ///
-    /// @param epoch of its registration
-    /// @param mayJoin neither out of service nor about to stop
+    /// @param epoch the epoch of its registration
+    /// @param mayJoin whether the broker is neither fenced nor draining
     public record Standing(BrokerEpoch epoch, boolean mayJoin) {}
 
     public PartitionMetadata {

@@ -47,7 +47,7 @@ final class ReplicaProgress {
         return answersProbes ? followingSession() : Optional.empty();
     }
 
-    /// Whether it follows and has not acknowledged everything.
+    /// Returns whether the replica is following and has unacknowledged records.
     boolean isBehind(Offset leaderEnd) {
         return following && (acknowledgedEnd == null || acknowledgedEnd.isBefore(leaderEnd));
     }

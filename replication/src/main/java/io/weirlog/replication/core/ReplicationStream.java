@@ -89,7 +89,7 @@ public final class ReplicationStream {
         final StreamSession session;
         Offset next;
         Offset end;
-        /// In the queue, or being read: then it must not be queued again.
+        /// Whether the partition is queued or being read, and so must not be queued again.
         boolean busy;
 
         Lane(StreamSession session, Offset next, Offset end) {

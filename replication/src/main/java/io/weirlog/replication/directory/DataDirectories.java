@@ -45,7 +45,7 @@ public final class DataDirectories {
     private final List<Path> deleted = new ArrayList<>();
     /// The names of directories that the broker should have had at its start, until their logs are open.
     private final Set<String> missing = new HashSet<>();
-    /// As last measured, so that metrics wait for no disk.
+    /// The last measured sizes, cached so that metrics never wait for a disk.
     private final Map<Path, Long> strayBytes = new ConcurrentHashMap<>();
 
     private volatile Set<Path> cordoned = Set.of();
@@ -149,9 +149,9 @@ public final class DataDirectories {
         return new LinkedHashMap<>(folders);
     }
 
-    /// Where the partition's directory is, or is to be made.
+    /// Returns the existing or future location of a partition's directory.
     ///
-    /// @param name of the directory
+    /// @param name the name of the directory
     /// @param isNew whether the partition cannot have any records yet
     /// @param wanted the folder that was requested for it
     public synchronized Placement place(String name, boolean isNew, Optional<Path> wanted) {
@@ -232,7 +232,7 @@ public final class DataDirectories {
 
     /// Takes a folder out of service until the node starts again.
     ///
-    /// @return false if it was already
+    /// @return false if it was already offline
     public synchronized boolean fail(Path folder, String reason) {
         return folders.replace(folder, Optional.empty(), Optional.of(reason));
     }
@@ -272,7 +272,7 @@ public final class DataDirectories {
     public synchronized void opened(Path directory) {
         missing.remove(nameOf(directory));
         uncertain.settle(nameOf(directory));
-        // It may have been placed while a deleted partition of its name was moving.
+        // The partition may have been placed while a deleted partition of its name was moving.
         movedTo(directory);
     }
 

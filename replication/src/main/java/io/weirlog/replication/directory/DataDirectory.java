@@ -8,7 +8,7 @@ import java.util.UUID;
 /// A folder that holds partitions, one directory for each: usually one folder for each disk.
 ///
 /// @param problem why it cannot be used until the broker restarts; empty if it can
-/// @param id by which the metadata know it; empty if it could not be read
+/// @param id the id by which the metadata know it; empty if it could not be read
 /// @param advice present if the remedy for the problem is known
 public record DataDirectory(Path path, Optional<String> problem, Optional<UUID> id, Optional<DirectoryAdvice> advice) {
     public DataDirectory(Path path, Optional<String> problem, Optional<UUID> id) {

@@ -41,7 +41,7 @@ public final class DirectoryReports {
     private @Nullable Registry registry;
     private @Nullable Leaving leaving;
     private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
-    /// From this version on, no report so far can count any more.
+    /// The version from which none of the reports sent so far can still take effect.
     private long settledVersion;
 
     private boolean hasOfflineLogs;
@@ -53,12 +53,12 @@ public final class DirectoryReports {
         this.openLogs = openLogs;
     }
 
-    /// To be called once the broker is registered, and before it opens a log.
+    /// Must be called once the broker is registered, and before it opens a log.
     public synchronized void begin(Registry metadata) {
         registry = metadata;
     }
 
-    /// To be called when a log has opened, or the record may have changed unseen.
+    /// Must be called when a log has opened, or the record may have changed unseen.
     public void recheck() {
         isDue = true;
     }

@@ -32,7 +32,7 @@ public final class DirectorySwitch {
     }
 
     /// @param folder the data directory with the original
-    /// @param name of the partition's directory
+    /// @param name the name of the partition's directory
     public DirectorySwitch(Storage storage, Path folder, String name) {
         this.storage = storage;
         this.folder = folder;

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /// Reports the space that the disks have for writes other than producers' appends, which are limited elsewhere. Owner
 /// threads call it, so it must not block.
 public interface DiskSpace {
-    /// For disks whose space is not monitored: every write is allowed, and fails if it does not fit.
+    /// The implementation for disks whose space is not monitored: every write is allowed, and fails if it does not fit.
     DiskSpace UNKNOWN = new DiskSpace() {
         @Override
         public boolean mayFollow(Path directory) {
@@ -23,12 +23,12 @@ public interface DiskSpace {
     /// @param directory the partition's
     boolean mayFollow(Path directory);
 
-    /// Whether [#mayFollow] would still hold after so many more bytes are written.
+    /// Whether [#mayFollow] would still hold after this many more bytes are written.
     default boolean mayWrite(Path directory, long bytes) {
         return mayFollow(directory);
     }
 
-    /// Whether so many bytes may come from another disk, without taking the room of the replicas that are here.
+    /// Whether this many bytes may come from another disk, without taking the room of the replicas that are here.
     default boolean mayMoveIn(Path directory, long bytes) {
         return mayResume(directory) && mayWrite(directory, bytes);
     }

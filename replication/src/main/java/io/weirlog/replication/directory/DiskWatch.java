@@ -37,18 +37,18 @@ public final class DiskWatch {
         this.lookedMillis = nowMillis;
     }
 
-    /// For any thread.
+    /// Starts timing a disk operation. Thread-safe.
     ///
-    /// @param allowanceMillis what a sound disk may need for it; only the wait beyond that counts
+    /// @param allowanceMillis the time that a healthy disk may need; only the wait beyond that counts
     public Operation begin(long allowanceMillis) {
         var operation = new Operation(runningMillis + allowanceMillis);
         inFlight.add(operation);
         return operation;
     }
 
-    /// For one thread, which must not wait for any disk.
+    /// Evaluates the disk's health. Only one thread may call it, which must not wait for any disk.
     ///
-    /// @param otherWaitMillis of an operation that is timed elsewhere; 0 if there is none
+    /// @param otherWaitMillis the wait of an operation that is timed elsewhere; 0 if there is none
     public DiskHealth.Result look(long nowMillis, long otherWaitMillis) {
         long running = runningMillis + Math.min(nowMillis - lookedMillis, 2 * TICK_MILLIS);
         runningMillis = running;
@@ -61,7 +61,7 @@ public final class DiskWatch {
         return verdict;
     }
 
-    /// Returns the result of the last `look`. For any thread.
+    /// Returns the result of the last `look`. Thread-safe.
     public DiskHealth.Result verdict() {
         return verdict;
     }

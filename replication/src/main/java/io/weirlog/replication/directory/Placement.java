@@ -2,10 +2,10 @@ package io.weirlog.replication.directory;
 
 import java.nio.file.Path;
 
-/// Where a partition's directory is, or is to be.
+/// The existing or future location of a partition's directory.
 public sealed interface Placement {
     record In(Path directory) implements Placement {}
 
-    /// It is on a disk that has failed, or may be there.
+    /// The partition is, or may be, on a failed disk.
     record Offline(String reason) implements Placement {}
 }

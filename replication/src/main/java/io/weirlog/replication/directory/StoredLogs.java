@@ -24,7 +24,7 @@ public final class StoredLogs {
     private final DataDirectories directories;
     private final BiConsumer<Path, IOException> failed;
 
-    /// @param topic as the directory's name has it
+    /// @param topic the topic name in the directory's name
     public record Log(Path directory, String topic, TopicPartition id, Optional<LeaderEpoch> lastEpoch) {}
 
     /// @param failed takes a data directory offline

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 ///
 /// Replication starts threads, sleeps and draws random numbers only through this interface.
 public interface Execution {
-    /// What a pool is for.
+    /// The purpose of a pool.
     enum Job {
         /// The streams to and from other brokers.
         STREAM,

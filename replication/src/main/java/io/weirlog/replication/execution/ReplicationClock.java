@@ -26,7 +26,7 @@ public interface ReplicationClock {
         return wallMillis();
     }
 
-    /// Returns [#retentionMillis] without advancing it towards a clock that has jumped. For any thread.
+    /// Returns [#retentionMillis] without advancing it towards a clock that has jumped. Thread-safe.
     default long trustedMillis() {
         return wallMillis();
     }

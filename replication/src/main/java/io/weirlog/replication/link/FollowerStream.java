@@ -50,7 +50,7 @@ public final class FollowerStream {
     private final Map<TopicPartition, LeaderMessage.Moved> moves = new LinkedHashMap<>();
     /// The fresh batches from the offers in the current run of the outbox.
     private final Map<TopicPartition, FreshBatches> fresh = new HashMap<>();
-    /// Where each partition's log ended when its session began.
+    /// Each partition's log end offset at the start of its session.
     private final Map<TopicPartition, Offset> backlogEnds = new HashMap<>();
 
     private final ReadBackoff backoff = new ReadBackoff();
@@ -298,7 +298,7 @@ public final class FollowerStream {
         }));
     }
 
-    // In the outbox.
+    // The following methods run in the outbox.
 
     private void run(List<Step> steps) {
         if (ended) {

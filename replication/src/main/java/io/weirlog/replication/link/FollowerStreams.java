@@ -97,7 +97,7 @@ public final class FollowerStreams implements AutoCloseable {
         return stream;
     }
 
-    /// To be called when a stream has ended.
+    /// Must be called when a stream has ended.
     public void ended(FollowerStream stream) {
         streams.remove(stream.follower(), stream);
         stream.ended();

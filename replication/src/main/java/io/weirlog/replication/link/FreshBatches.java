@@ -15,13 +15,13 @@ import java.util.Optional;
 /// The copy is on the heap and lives only as long as its offer, of which a stream keeps one for each partition. So it
 /// needs no release, and an idle partition holds none.
 ///
-/// @param log that they were written to, in `epoch`
-/// @param batches as they lie in the log; not to be changed
+/// @param log the log to which the batches were written in `epoch`
+/// @param batches the batches as stored; they must not be modified
 public record FreshBatches(PartitionLog log, LeaderEpoch epoch, Offset base, Offset end, ByteBuffer batches) {
     /// Above this size, reading from the log is cheaper than copying.
     static final int BYTES_MAX = 16 << 10;
 
-    /// @param base where the first of them begins
+    /// @param base the base offset of the first batch
     /// @param written the batches as they were given to the log, at its end, in this order
     /// @return empty if there is no point in a copy
     public static Optional<FreshBatches> of(

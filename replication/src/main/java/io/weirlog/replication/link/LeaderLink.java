@@ -90,7 +90,7 @@ public final class LeaderLink {
         /// Credit counts for the stream that the bytes came on, and for no other.
         private final AtomicLong owedBytes = new AtomicLong();
 
-        /// Of all batches so far: those received, and those that their partitions have dealt with.
+        /// The total bytes of batches received, and the bytes that their partitions have processed.
         private final AtomicLong receivedBytes = new AtomicLong();
 
         private final AtomicLong doneBytes = new AtomicLong();
@@ -146,7 +146,7 @@ public final class LeaderLink {
 
     // Called on any thread.
 
-    /// Lets a partition follow over this link from now on. It is told when there is a stream.
+    /// Lets a partition follow over this link from now on. The partition is notified when a stream is available.
     public void attach(TopicPartition partition, User user, long nowMillis) {
         outbox.put(new Step.Task(() -> {
             users.put(partition, user);
@@ -194,7 +194,7 @@ public final class LeaderLink {
         }));
     }
 
-    // In the outbox.
+    // The following methods run in the outbox.
 
     private void run(List<Step> steps) {
         var batch = new ArrayList<ToLeader>();

@@ -28,7 +28,7 @@ public final class LeaderLinks implements AutoCloseable {
         return links.computeIfAbsent(leader, id -> new LeaderLink(id, transport, timing, executor, random));
     }
 
-    /// To be called several times a second.
+    /// Must be called several times a second.
     ///
     /// @param nowMillis monotonic
     public void tick(long nowMillis) {

@@ -7,6 +7,6 @@ public interface Outbound<M> {
     /// Sends the messages in order. Messages of the same kind for several partitions may be combined.
     void send(List<M> messages);
 
-    /// Ends the stream; the other broker is told why.
+    /// Ends the stream, and sends the reason to the other broker.
     void close(String why);
 }

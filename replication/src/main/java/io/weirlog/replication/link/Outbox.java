@@ -38,7 +38,7 @@ final class Outbox<M> {
     /// The thread that last scheduled a run; null once the queue has been drained.
     private @Nullable Thread scheduledBy;
 
-    /// For work that never blocks.
+    /// Creates an outbox for work that never blocks.
     Outbox(Executor executor, Consumer<List<M>> work) {
         this(executor, executor, () -> false, work);
     }

@@ -19,7 +19,7 @@ final class ReadBackoff {
     private static final class Failure {
         int delayTicks;
         int ticksLeft;
-        /// Null once it is sent.
+        /// The pending refusal, or null once it has been sent.
         LeaderMessage.@Nullable Refused refusal;
     }
 

@@ -16,12 +16,12 @@ public interface ReplicaTransport {
         return new Outbound<>() {
             @Override
             public void send(List<ToLeader> messages) {
-                // The listener has been told that there is no stream.
+                // The listener already knows that there is no stream.
             }
 
             @Override
             public void close(String why) {
-                // It never was open.
+                // The stream was never opened.
             }
         };
     };
@@ -50,7 +50,7 @@ public interface ReplicaTransport {
         /// Delivers a message. The listener takes ownership of the batches' memory.
         void received(FromLeader message);
 
-        /// Nothing new has come, but the stream lives.
+        /// Reports that the stream is alive although no data has arrived.
         void heartbeat();
 
         /// Reports the end of the stream. No calls follow.

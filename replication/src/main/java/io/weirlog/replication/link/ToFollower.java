@@ -7,7 +7,7 @@ import io.weirlog.replication.core.StreamSession;
 
 /// A message that a leader's broker sends on a stream.
 public sealed interface ToFollower {
-    /// Anything but batches.
+    /// Any message other than batches.
     record Say(TopicPartition partition, LeaderMessage message) implements ToFollower {}
 
     /// Batches as they lie in the log. Whoever sends them closes the slice.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Collects a partition's appends during a turn and passes them to the leader role together. It also signals when no
 /// append is pending.
 ///
-/// For the owner thread.
+/// Only the owner thread may call it.
 final class AppendTurn {
     private final PartitionContext host;
     private final RoleManager roles;

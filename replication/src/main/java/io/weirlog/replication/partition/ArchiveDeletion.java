@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /// A request to delete records of a tiered partition. The head's start moves first, and the replicas follow it (A2).
 /// The answer waits until this broker has the new head, so that the client does not read the records again.
 ///
-/// @param epoch in which this broker proposed it
+/// @param epoch the leader epoch in which this broker proposed it
 record ArchiveDeletion(LeaderEpoch epoch, Offset start, CompletableFuture<DeletionResult> result) {
     void propose(IsrController controller, TopicPartition partition, PartitionLog log) {
         var _ = controller

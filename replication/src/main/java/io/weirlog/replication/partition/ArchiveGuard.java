@@ -7,7 +7,7 @@ import io.weirlog.log.OffsetRange;
 /// Confirms that the store has archived records before a replica deletes its copy of them (A9).
 @FunctionalInterface
 public interface ArchiveGuard {
-    /// For a broker that cannot ask the store.
+    /// The guard for a broker that cannot ask the store.
     ArchiveGuard NO_STORE = (_, wanted, _) -> wanted.from();
 
     /// Returns how far the offsets are confirmed, and has the rest checked. It does not block.

@@ -39,7 +39,7 @@ public final class Backfill {
     private volatile Optional<String> failure = Optional.empty();
 
     /// @param missingOffsets an upper bound of the archived offsets that the replica has yet to get
-    /// @param retention by which they are counted
+    /// @param retention the retention by which they are counted
     public record Progress(long missingOffsets, Optional<LocalRetention> retention, Optional<String> failure) {}
 
     Backfill(

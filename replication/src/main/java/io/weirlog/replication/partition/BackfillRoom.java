@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// Keeps downloads from the archive out of the room that writers need. Downloads begin unasked, also after an upgrade,
 /// and an archive may be far larger than the disks. Thread-safe.
 public final class BackfillRoom {
-    /// Logs and downloads together leave one free byte for so many bytes of their own.
+    /// Downloads must leave one byte free for this many bytes that logs and downloads use.
     private static final int USED_PER_FREE_BYTE = 4;
 
     private final DiskSpace room;
@@ -24,7 +24,7 @@ public final class BackfillRoom {
         this.logs = logs;
     }
 
-    /// @param allowed whether a topic's quotas have room for a download of so many stored bytes
+    /// @param allowed whether a topic's quotas have room for a download of this many stored bytes
     public void obey(BiPredicate<String, Long> allowed) {
         quotas = allowed;
     }

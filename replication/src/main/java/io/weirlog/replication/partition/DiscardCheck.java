@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /// Delays the discard of a log until the store has confirmed its archived records (A9). Replication must work without
 /// the store, so after a deadline the log is copied aside instead, once its disk has room for that.
 ///
-/// For the owner thread.
+/// Only the owner thread may call it.
 final class DiscardCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DiscardCheck.class);
     private static final long WAIT_MILLIS_MIN = 3_000;

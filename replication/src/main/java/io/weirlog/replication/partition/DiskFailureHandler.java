@@ -56,9 +56,9 @@ public final class DiskFailureHandler {
     /// The number of bytes that the replica must write as soon as it resumes.
     private long awaitedBytes;
 
-    /// When it stopped for lack of room, or last began to follow without room.
+    /// The time when the replica stopped for lack of room, or last began to follow without room.
     private long followedMillis;
-    /// When it stopped for lack of room, or its log was last reopened without room.
+    /// The time when the replica stopped for lack of room, or its log was last reopened without room.
     private long reopenedMillis;
 
     /// Brings a damaged replica back into service.
@@ -117,8 +117,8 @@ public final class DiskFailureHandler {
         return selfRemoval.isThrough(host.assignment());
     }
 
-    /// Where the closed log ends, if this process has written or cut it. Its batches before that are not torn. For any
-    /// thread.
+    /// Returns the closed log's end offset, if this process has written or truncated it. No batch before that
+    /// offset is torn. Thread-safe.
     public Optional<Offset> formerLogEnd() {
         return log.formerEnd();
     }
@@ -170,7 +170,7 @@ public final class DiskFailureHandler {
         }
     }
 
-    /// Its disk is full, and nothing is broken: the replica leaves the in-sync set, and goes on once there is room.
+    /// Handles a full but healthy disk: the replica leaves the in-sync set, and resumes once there is room.
     void outOfRoom(String message, long neededBytes) {
         LOG.warn("{} is offline: {}", host.name(), message);
         awaitsRoom = true;
@@ -229,7 +229,7 @@ public final class DiskFailureHandler {
         followWithoutRoom();
     }
 
-    /// Whether the replica waits for room with a log from which records can be deleted. For any thread.
+    /// Whether the replica waits for room with a log from which records can be deleted. Thread-safe.
     public boolean mayFreeRoom(PartitionLog openLog) {
         return awaitsRoom && published.isFailed() && !openLog.isPoisoned();
     }

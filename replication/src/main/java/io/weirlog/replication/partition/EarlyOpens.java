@@ -12,14 +12,14 @@ import java.util.function.Predicate;
 /// A leader syncs before it begins an epoch (R4), so its followers usually ask too early. A refused follower asks again
 /// only at a later tick, and `acks=all` waits for it. To the protocol, a held message is one that the network delays.
 ///
-/// For the owner thread.
+/// Only the owner thread may call it.
 final class EarlyOpens {
     private static final long WAIT_MILLIS_MAX = 3_000;
 
     record Held(FollowerStream stream, FollowerMessage.Open open, long deadlineMillis) {}
 
     private final HostServices services;
-    /// At most one for each replica.
+    /// The held messages, at most one for each replica.
     private final List<Held> held = new ArrayList<>();
 
     EarlyOpens(HostServices services) {

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /// The bounds are those of the owner's own queue: batches hold credit until they are released, and watermarks replace
 /// each other ([NewestMoved]).
 ///
-/// For the owner thread.
+/// Only the owner thread may call it.
 final class FollowerInbox {
     static final Runnable NOTHING = () -> {};
 

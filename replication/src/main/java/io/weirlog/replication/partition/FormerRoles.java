@@ -6,7 +6,7 @@ import io.weirlog.replication.core.StreamSession;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The state that a partition's ended roles pass on to later ones. For the owner thread.
+/// The state that a partition's ended roles pass on to later ones. Only the owner thread may call it.
 final class FormerRoles {
     private StreamSession lastSession;
     /// The state machine of the latest leader role. This broker may lead again in the same epoch, and answers to its

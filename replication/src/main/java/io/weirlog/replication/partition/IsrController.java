@@ -23,7 +23,7 @@ public interface IsrController {
 
     /// Asks to move the start of a tiered partition. Completes normally, with whether that is committed.
     ///
-    /// @param epochBefore of the record before `start`, if the leader's log has it
+    /// @param epochBefore the leader epoch of the record before `start`, if the leader's log has it
     default CompletableFuture<Boolean> advanceStart(
             TopicPartition partition, LeaderEpoch leaderEpoch, Offset start, Optional<LeaderEpoch> epochBefore) {
         return CompletableFuture.completedFuture(false);
@@ -32,13 +32,13 @@ public interface IsrController {
     record Change(TopicPartition partition, IsrProposal proposal) {}
 
     sealed interface Result {
-        /// @param leaderEpoch in which the partition is now
+        /// @param leaderEpoch the leader epoch in which the partition is now
         record Altered(LeaderEpoch leaderEpoch, long partitionEpoch) implements Result {}
 
         /// @param overtaken whether the partition has changed since
         record Refused(boolean overtaken) implements Result {}
 
-        /// It may have been granted, or may still be.
+        /// The proposal may have been granted, or may still be.
         record Unknown() implements Result {}
     }
 }

@@ -66,7 +66,7 @@ public final class IsrProposals {
         }
     }
 
-    /// For requests that are not batched.
+    /// Returns the controller, for requests that are not batched.
     IsrController controller() {
         return controller;
     }

@@ -162,10 +162,10 @@ public final class KnownWatermarks {
         return result;
     }
 
-    /// Returns the watermark saved before the restart, until the log has been opened. It also searches the other data
-    /// directories, because a missing log may have been placed in a new one.
+    /// Returns the watermark saved before the restart, until the log has been opened. It also searches the other
+    /// data directories, because a missing log may have been placed in a new one.
     ///
-    /// @param directory of the log
+    /// @param directory the log's directory
     public Optional<Offset> ofFormerLife(TopicPartition id, Path directory) {
         return of(StorageFailures.folderOf(directory))
                 .former(id)
@@ -198,8 +198,8 @@ public final class KnownWatermarks {
         return start;
     }
 
-    /// To be called after a log was opened or truncated, before anything is appended to it. Waits for the disk only if
-    /// the file may hold a watermark beyond the log's end.
+    /// Must be called after a log was opened or truncated, before anything is appended to it. Waits for the disk
+    /// only if the file may hold a watermark beyond the log's end.
     void cut(TopicPartition id, PartitionLog log) throws IOException {
         var folder = of(log);
         if (folder.lower(id, log.logEndOffset())) {

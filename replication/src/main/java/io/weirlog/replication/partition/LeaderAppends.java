@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes the appends of a partition that this broker leads, and answers each once its acks are satisfied. For the
-/// owner thread.
+/// Writes the appends of a partition that this broker leads, and answers each once its acks are satisfied. Only the
+/// owner thread may call it.
 final class LeaderAppends {
     private static final int PENDING_APPENDS_MAX = 100_000;
     private static final int WRITTEN_MAX = 1_000;
@@ -202,7 +202,7 @@ final class LeaderAppends {
             written(accepted, base, wallMillis, begunNanos);
             return true;
         } catch (IOException e) {
-            // Part of it may have reached the disk, and recovery keeps whole batches.
+            // Part of the write may have reached the disk, and recovery keeps whole batches.
             accepted.forEach(command -> command.complete(failedWrite("writing failed")));
             host.storageFailed(e);
             return false;

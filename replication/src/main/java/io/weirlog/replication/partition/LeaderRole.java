@@ -38,7 +38,7 @@ final class LeaderRole implements PartitionRole {
     private PartitionAssignment assignment;
     private Offset logStart;
 
-    /// @param openLog in which the epoch has been begun, durably (R4)
+    /// @param openLog a log that has durably begun the leader epoch (R4)
     LeaderRole(
             RoleContext host,
             HostServices services,

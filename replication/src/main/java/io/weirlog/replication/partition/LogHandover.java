@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /// Takes the log from a replica for the last step of a move to another disk. The replica stays in the in-sync set and
 /// keeps its leader epoch. [PartitionHost#open] gives it a log again.
 ///
-/// For the owner thread.
+/// Only the owner thread may call it.
 public final class LogHandover {
     private final ReplicaLog log;
     private final RoleManager roles;

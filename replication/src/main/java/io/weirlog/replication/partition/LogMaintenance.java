@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// Removes records from a partition's log: by retention, on request, and by compaction.
 ///
-/// For the owner thread.
+/// Only the owner thread may call it.
 public final class LogMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
 

@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 /// Lends a partition's log to a thread that waits for the disk, for one change that needs several syncs.
 ///
 /// After an election a thousand partitions may begin an epoch or truncate at once. On the owner's thread they would
-/// wait one after the other, and all its other partitions with them. Elsewhere they share their syncs
-/// (`GroupedSyncs`). Nobody else may change the log meanwhile.
+/// wait one after the other, and all its other partitions with them. Elsewhere they share their syncs (`GroupedSyncs`).
+/// Nobody else may change the log meanwhile.
 ///
-/// For the owner thread.
+/// Only the owner thread may call it.
 final class LogWork {
     private static final Logger LOG = LoggerFactory.getLogger(LogWork.class);
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// one replaces one that still waits. It never passes another message: batches carry an older watermark, which would
 /// overwrite the newer one.
 ///
-/// For any thread.
+/// Thread-safe.
 final class NewestMoved {
     /// The last message handed to the owner, if that is a `Moved` which the owner has not taken.
     private @Nullable Waiting last;

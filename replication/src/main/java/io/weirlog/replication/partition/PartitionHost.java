@@ -119,7 +119,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return maintenance;
     }
 
-    /// For a move of its log to another disk.
+    /// Returns the handover for moving this partition's log to another disk.
     public LogHandover handover() {
         return new LogHandover(log, roles, published, turn, diskFailures, repairs);
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 /// @param leading whether this broker leads it; only a leader reports the next three components
 /// @param underReplicated whether a replica is out of sync, other than one that a reassignment is adding
 /// @param underMinInSync whether fewer than `min.insync.replicas` are in sync, so that acks=all cannot succeed
-/// @param lags of the followers
+/// @param lags each follower's lag
 public record PartitionStatus(
         String topic,
         int partition,

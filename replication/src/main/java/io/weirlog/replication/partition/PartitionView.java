@@ -10,10 +10,10 @@ import java.util.Optional;
 /// The snapshot of a partition that readers use. The owner replaces it as a whole, so that its epoch and watermark are
 /// consistent (R6).
 public sealed interface PartitionView {
-    /// Its log is being opened or recovered, or its role is about to change.
+    /// The partition's log is being opened or recovered, or its role is about to change.
     record Opening() implements PartitionView {}
 
-    /// This broker leads it.
+    /// This broker leads the partition.
     ///
     /// @param epochStart the first offset of the leader epoch; all records that earlier leaders acknowledged lie
     ///     before it
@@ -46,7 +46,7 @@ public sealed interface PartitionView {
         }
     }
 
-    /// Another broker leads it, or none, and this one has a copy.
+    /// Another broker leads the partition, or none, and this one has a copy.
     ///
     /// @param highWatermark as far as this broker knows: it follows the leader's
     record Following(Optional<BrokerId> leader, LeaderEpoch epoch, Offset highWatermark, PartitionLog log)
@@ -67,7 +67,7 @@ public sealed interface PartitionView {
         }
     }
 
-    /// It serves nothing until an operator or a restart mends it, or its full disk has room again.
+    /// The partition is offline until an operator or a restart repairs it, or its full disk has room again.
     record Failed(String message) implements PartitionView {
         /// The messages of replicas that fail with their data directory. Clients see them, so they name no path.
         public static final String WRITE_FAILED = "the log failed and takes no more writes until the node restarts";
@@ -83,6 +83,6 @@ public sealed interface PartitionView {
         }
     }
 
-    /// It was closed or deleted.
+    /// The partition was closed or deleted.
     record Closed() implements PartitionView {}
 }

@@ -3,7 +3,7 @@ package io.weirlog.replication.partition;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
-/// The pending requests for a proof of leadership, in arrival order. For the owner thread.
+/// The pending requests for a proof of leadership, in arrival order. Only the owner thread may call it.
 final class ProofRequests {
     private static final int REQUESTS_MAX = 100_000;
 

@@ -72,8 +72,8 @@ public final class RepairManager {
 
     /// A log that damage keeps from being opened or written.
     ///
-    /// @param reopen has the log opened as it is
-    /// @param replace has it put aside, and an empty one opened
+    /// @param reopen opens the log unchanged
+    /// @param replace sets the log aside and opens an empty one
     public record Closed(DamagedLog log, Runnable reopen, Runnable replace) {}
 
     RepairManager(
@@ -147,7 +147,7 @@ public final class RepairManager {
         return given;
     }
 
-    /// Takes the reports of a log that has been opened.
+    /// Subscribes to the damage reports of a newly opened log.
     void watch(LogRepair opened) {
         formerMarks.addAll(marks());
         if (closed == null) {

@@ -40,7 +40,7 @@ final class RepairRound {
     private static final int REWRITES_MAX = 3;
     private static final int LOST_RANGES_MAX = 64;
 
-    /// So many rounds wait for a failing store. Later ones give archived offsets up, and with them their producers.
+    /// This many rounds wait for a failing store. Later ones give archived offsets up, and with them their producers.
     private static final int ARCHIVE_ATTEMPTS_MAX = 6;
 
     private final PartitionContext host;
@@ -98,7 +98,7 @@ final class RepairRound {
         void run(OwnerThread.Step step) throws IOException;
     }
 
-    /// What the leader answered for an offset that no replica supplied.
+    /// The leader's answer for an offset that no replica supplied.
     record Refusal(Offset at, RepairAnswer answer) {}
 
     /// @param repaired the number of segments

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The known damage of one replica (L3).
 ///
-/// @param offsets that it does not serve, ascending
+/// @param offsets the offsets that it does not serve, ascending
 /// @param lost offsets that no replica supplied in the last attempt, ascending
 /// @param unanswered the replicas that could not be asked in that attempt, and may still have them
 public record ReplicaDamage(List<OffsetRange> offsets, List<OffsetRange> lost, List<BrokerId> unanswered) {

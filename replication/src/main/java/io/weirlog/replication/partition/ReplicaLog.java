@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// Holds a partition's open log and schedules its syncs: those that the role requests, and background flushes.
 ///
-/// For the owner thread, except [#current] and [#formerEnd].
+/// Only the owner thread may call it, except [#current] and [#formerEnd].
 final class ReplicaLog {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLog.class);
 
@@ -60,7 +60,7 @@ final class ReplicaLog {
         }
     }
 
-    /// Gives the log away, to be closed or deleted off the owner thread.
+    /// Releases the log, to be closed or deleted off the owner thread.
     Optional<PartitionLog> letGo() {
         var released = current();
         released.ifPresent(closing -> endedAt(closing.logEndOffset()));

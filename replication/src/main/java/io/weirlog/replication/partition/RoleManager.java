@@ -88,7 +88,7 @@ final class RoleManager implements RoleContext {
         return work.isInFlight();
     }
 
-    // From one role to the next.
+    // Role transitions.
 
     /// The assignment has changed.
     void changed(PartitionAssignment known, PartitionAssignment changed, PartitionLog openLog) {
@@ -271,7 +271,7 @@ final class RoleManager implements RoleContext {
         }
     }
 
-    // For the role.
+    // Methods that the role calls.
 
     @Override
     public String name() {

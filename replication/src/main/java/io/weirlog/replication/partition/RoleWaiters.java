@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 final class RoleWaiters {
     /// Completes when all assignments so far have settled. The thread that hands them over writes it; any may read it.
     private volatile CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
-    /// For the owner thread.
+    /// Only the owner thread uses this list.
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
     /// Completes once the partition has taken the role of the latest assignment handed over, or has failed to.

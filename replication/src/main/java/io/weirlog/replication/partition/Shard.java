@@ -51,7 +51,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
     /// Fails if the owner dies.
     private final CompletableFuture<Void> death = new CompletableFuture<>();
 
-    /// The shard's interface to a partition. For the owner thread, except [#name].
+    /// The shard's interface to a partition. Only the owner thread may call it, except [#name].
     public interface Member {
         /// Returns the partition's display name.
         String name();
@@ -107,7 +107,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
 
     /// Hands an append to its owner; false if the inbox is full or the shard is closing.
     boolean offer(Member member, AppendCommand command) {
-        // Once it is in the inbox, a turn may close the batch.
+        // Once the append is in the inbox, a turn may close the batch.
         var isLarge = command.batch().length() >= LARGE_BATCH_BYTES;
         var entry = unanswered.add(member, command);
         if (closing || !inbox.offer(entry)) {
@@ -239,7 +239,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         }
     }
 
-    /// Runs `work`, which concerns `member`. For the owner.
+    /// Runs `work`, which concerns `member`. Only the owner thread may call it.
     void runFor(Member member, Runnable work) {
         member.wake();
         guarded(member, work);
@@ -248,7 +248,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         }
     }
 
-    /// Lets go of a partition that another shard is about to own. For the owner, in a task.
+    /// Releases a partition that another shard is about to own. Only the owner thread may call it, in a task.
     void forget(Member member) {
         waiting.remove(member);
     }

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a partition's tasks to the shard that owns it. Each data directory has its own shards, so a move to another
+/// Routes a partition's tasks to the shard that owns it. Each data directory has its own shards, so a move to another
 /// disk changes the owner. Tasks keep their order across that change, and never run on two shards at once.
 ///
 /// Thread-safe. The lock covers only the queueing: waking a shard may run its turn.

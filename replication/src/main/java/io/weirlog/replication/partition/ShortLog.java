@@ -8,8 +8,8 @@ import java.util.Optional;
 /// A log that a starting broker finds missing, shorter than its saved watermark, or with a damaged end (L3).
 ///
 /// The controller trusts a broker by its directories and its boot id, so it may still count this replica as complete.
-/// If the replica led, its followers would truncate committed records. What is left of the log is a valid earlier
-/// state of it, as after a power failure, so it is kept and catches up by epochs.
+/// If the replica led, its followers would truncate committed records. What is left of the log is a valid earlier state
+/// of it, as after a power failure, so it is kept and catches up by epochs.
 ///
 /// | The controller counts as complete | The log is used |
 /// |---|---|
@@ -20,7 +20,7 @@ import java.util.Optional;
 /// | only this replica, and the topic allows unclean elections | at once (R12) |
 /// | only this replica, otherwise | after an operator has acted: a replica that is not in sync may have more |
 ///
-/// @param end of the log; empty if its directory is missing
+/// @param end the end offset of the log; empty if its directory is missing
 /// @param saved the watermark that an earlier run of the broker saved; empty for a damaged end
 public record ShortLog(Path directory, Optional<Offset> end, Optional<Offset> saved) {
     public boolean mayServe(PartitionAssignment assignment, BrokerId self) {

@@ -44,7 +44,7 @@ final class DirectoryScrubber {
     private final LongAdder damagedSegments = new LongAdder();
     private final LongAdder damagedIndexes = new LongAdder();
 
-    // For the timer's thread.
+    // Only the timer's thread uses these fields.
     private final Queue<Requested> requests = new ArrayDeque<>();
     private ScrubConfig config;
     private Optional<ByteThrottle> passThrottle;

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 
 /// How a broker scrubs its logs.
 ///
-/// @param bytesPerSecond of each data directory; empty: only requested scrubs run
+/// @param bytesPerSecond the read rate for each data directory; empty: only requested scrubs run
 /// @param interval the least time between the starts of two passes over a data directory
 public record ScrubConfig(OptionalLong bytesPerSecond, Duration interval) {
     /// Requested scrubs run at least this fast, because an operator waits for them.

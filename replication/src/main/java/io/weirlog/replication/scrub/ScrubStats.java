@@ -2,7 +2,7 @@ package io.weirlog.replication.scrub;
 
 import java.util.OptionalLong;
 
-/// What the scrubber has done in one data directory. The counts begin at the broker's start.
+/// The scrubber's statistics for one data directory. The counts begin at the broker's start.
 ///
 /// @param completedMillis when the last whole pass ended, since 1970; empty before the first
 /// @param ageMillis the time since then, or since the first pass began

@@ -68,7 +68,8 @@ public final class Scrubber {
         this.damaged = damaged;
     }
 
-    /// To be called once. The passes begin after `ReplicaManager.recovered`, because they would miss partitions before.
+    /// Must be called once. The passes begin after `ReplicaManager.recovered`, because they would miss partitions
+    /// before.
     public synchronized void start(ScrubConfig config) {
         isRecurring = config.bytesPerSecond().isPresent();
         for (var folder : directories.online()) {
@@ -103,7 +104,7 @@ public final class Scrubber {
                 .toList();
     }
 
-    /// Whether it makes passes without a request.
+    /// Returns whether the scrubber runs periodic passes.
     public synchronized boolean isRecurring() {
         return isRecurring;
     }

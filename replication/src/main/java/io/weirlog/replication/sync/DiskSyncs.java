@@ -148,7 +148,7 @@ final class DiskSyncs {
         }
     }
 
-    /// After [#finish], whether that has completed or not.
+    /// Must be called after [#finish], whether or not that has completed.
     void close() {
         threads.shutdown();
         journalThread.shutdown();

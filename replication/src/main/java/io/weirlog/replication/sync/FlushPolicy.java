@@ -15,7 +15,7 @@ public final class FlushPolicy {
     /// When a record beyond `asked` was first seen.
     private OptionalLong unflushedSinceMillis = OptionalLong.empty();
 
-    /// @param asked what is known to be synced
+    /// @param asked the offset up to which the log is known to be synced
     public FlushPolicy(Offset asked) {
         this.asked = asked;
     }

@@ -28,7 +28,7 @@ final class SyncQueue {
     private final List<WaitingLog> forJournal = new ArrayList<>();
     private boolean sharing;
 
-    /// What one thread does next.
+    /// A sync thread's next unit of work.
     sealed interface Turn {
         record One(WaitingLog log) implements Turn {}
 
@@ -99,7 +99,7 @@ final class SyncQueue {
         return Optional.of(new Turn.One(first));
     }
 
-    /// @param nanos that the turn took
+    /// @param nanos the turn's duration
     void ended(Turn turn, long nanos) {
         switch (turn) {
             case Turn.One(var log) -> {

@@ -9,7 +9,7 @@ import io.weirlog.common.TopicPartition;
 /// @param postponements how often the parcel was due while its partition could not take it
 public record Parcel(Address address, long dueMillis, int postponements, Content content) {
     /// @param topic the name, which quotas need even after the topic is deleted
-    /// @param metadataIndex of metadata that have the topic. Only later metadata can show that it is deleted.
+    /// @param metadataIndex an index at which the topic existed. Only later metadata can show that it is deleted.
     public record Address(TopicPartition partition, String topic, long metadataIndex) {}
 
     /// @param batchBytes an upper bound of what the records take in a batch, without its header

@@ -76,7 +76,7 @@ public final class StepMover {
         return new Action.Wait(countedOffset, cursor < stable ? nextLookMillis - nowMillis : WAIT_MILLIS_MAX);
     }
 
-    /// Thread-safe.
+    /// Returns whether the log is still in the leader epoch of the move's checkpoint. Thread-safe.
     ///
     /// @param leaderEpoch in which the move's checkpoint was appended
     public boolean mayCommit(int leaderEpoch) {
@@ -170,7 +170,7 @@ public final class StepMover {
         }
     }
 
-    /// Takes parcels until one is not ready or the move is full, and sets the time of the next look.
+    /// Takes parcels until one is not ready or the move is full, and sets the time of the next check.
     private Move plan(long stable, long nowMillis) {
         var move = new Move(cursor, stored);
         while (move.checkpoint().cursor() < stable) {

@@ -13,7 +13,7 @@ public final class Tally {
     private final Map<TopicId, Count> counts = new LinkedHashMap<>();
 
     /// @param overdueRecords those of `records` that were due while their partition could not take them
-    /// @param bytes in one replica
+    /// @param bytes the size in one replica
     public record Count(TopicId topicId, String topic, long records, long overdueRecords, long bytes) {}
 
     Tally() {}

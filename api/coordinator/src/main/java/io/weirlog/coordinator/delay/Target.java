@@ -2,7 +2,7 @@ package io.weirlog.coordinator.delay;
 
 /// The state of the partition that a parcel is addressed to.
 public sealed interface Target {
-    /// @param batchBytesMax for the records of one batch, without its header
+    /// @param batchBytesMax the size limit for the records of one batch, without its header
     record Open(int batchBytesMax, boolean keysRequired) implements Target {
         /// The topic's configs may have changed since the records were put.
         boolean accepts(Parcel.Content content) {

@@ -23,8 +23,9 @@ public final class Assignor {
         }
     }
 
-    /// @param name the sort key; a static member uses its instance id, so that it keeps its position after a restart
-    /// @param topics that it subscribes to
+    /// @param name the sort key; a static member uses its instance id, so that it keeps its position after a
+    ///     restart
+    /// @param topics the topics that it subscribes to
     /// @param former the member's previous target assignment
     public record Member(MemberId id, String name, NavigableSet<TopicId> topics, NavigableSet<TopicPartition> former) {
         private static final Comparator<Member> ORDER =

@@ -54,7 +54,7 @@ final class BalancedAssignment {
             load++;
         }
 
-        /// Gives the topic's last partition away.
+        /// Removes and returns this share's last partition of the topic.
         TopicPartition take(TopicId topic) {
             var own = byTopic.getOrDefault(topic, new TreeSet<>());
             var partition = own.removeLast();

@@ -91,7 +91,7 @@ final class ClassicMember {
         assignment = own;
     }
 
-    /// Its memory without the assignment.
+    /// Returns the member's memory use, excluding its assignment.
     long metadataBytes() {
         return metadataBytes;
     }

@@ -28,7 +28,7 @@ public sealed interface ClassicReply {
         }
     }
 
-    /// @param metadata of the member for the protocol that was chosen
+    /// @param metadata the member's metadata for the chosen protocol
     record JoinedMember(MemberId member, Optional<InstanceId> instance, OpaqueBytes metadata) {}
 
     /// Answers Sync.
@@ -59,7 +59,7 @@ public sealed interface ClassicReply {
     /// @param protocol empty text before one was chosen
     record Summary(State state, String protocolType, String protocol) {}
 
-    /// @param protocolMetadata for the protocol that was chosen
+    /// @param protocolMetadata the member's metadata for the chosen protocol
     record MemberDescription(
             MemberId member,
             ClassicMetadata metadata,

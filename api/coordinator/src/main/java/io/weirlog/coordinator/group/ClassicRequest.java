@@ -14,9 +14,9 @@ public sealed interface ClassicRequest {
     /// @param instance the instance id of a static member, used to detect that another process has replaced it
     record Ref(MemberId member, int generation, Optional<InstanceId> instance) {}
 
-    /// Where the id of a member that joins comes from.
+    /// The origin of a joining member's id.
     enum IdSource {
-        /// The client named it.
+        /// The client supplied the id.
         CLIENT,
         /// The client sent no id and accepts a generated one.
         DRAWN,

@@ -8,7 +8,7 @@ import java.util.UUID;
 /// The position at which a group resumes reading one partition.
 ///
 /// @param nextOffset negative only from Kafka clients: [#LATEST], [#EARLIEST], or else no position at all
-/// @param leaderEpoch of the last record read
+/// @param leaderEpoch the epoch of the last record read
 /// @param metadataIndex the index of the metadata that contained the topic; only newer metadata can prove its deletion
 /// @param request the id of the request that stored the offset, if it had one
 /// @param previous the replaced offset, recorded only by `SetOffsets`
@@ -20,9 +20,9 @@ public record CommittedOffset(
         long metadataIndex,
         Optional<UUID> request,
         OptionalLong previous) {
-    /// Kafka clients commit it to continue at the end of the partition.
+    /// Kafka clients commit this value to continue at the end of the partition.
     public static final long LATEST = -1;
-    /// Kafka clients commit it to continue at the start of the partition.
+    /// Kafka clients commit this value to continue at the start of the partition.
     public static final long EARLIEST = -2;
 
     /// Returns a copy with another commit time.

@@ -60,7 +60,7 @@ final class Footprints {
         return CLASSIC_GROUP_BYTES + 2 * text(id.value());
     }
 
-    /// A member of a classic group without its assignment.
+    /// Returns the memory footprint of a member of a classic group without its assignment.
     static long classicMember(MemberId id, ClassicMetadata metadata) {
         long items = 2L * metadata.protocols().size() + metadata.topics().size();
         long instance = metadata.instance().map(name -> text(name.value())).orElse(0L);

@@ -72,7 +72,7 @@ public record GroupConfig(
     /// their instance ids, so the next process of a static member waits too, and its session may last minutes.
     static final int RETURN_MILLIS_MAX = 45_000;
 
-    /// Work that no client waits for stops after so many records, and goes on with the next tick.
+    /// Background work stops after this many records, and continues at the next tick.
     static final int RECORDS_PER_TICK = 1_000;
 
     private static final long EXPIRY_CHECK_MILLIS_MAX = 600_000;

@@ -14,7 +14,7 @@ final class GroupIdChecks {
         this.exists = exists;
     }
 
-    /// @param records that the request may write at once, each with the id
+    /// @param records the number of records that the request may write at once, each with the id
     /// @param mayBeEmpty whether Kafka accepts the empty id in this request
     private record Use(GroupId group, int records, boolean mayBeEmpty) {
         static Optional<Use> of(GroupId group, int records, boolean mayBeEmpty) {

@@ -32,7 +32,7 @@ final class GroupMemory {
 
     private static final Charge NO_CHARGE = new Charge(MemoryShares.UNKNOWN_USER, 0);
 
-    /// @param shares in which `store` counts its records
+    /// @param shares the memory accounts in which `store` counts its records
     GroupMemory(GroupStore store, MemoryShares shares, MemoryBudget budget) {
         this.store = store;
         this.shares = shares;

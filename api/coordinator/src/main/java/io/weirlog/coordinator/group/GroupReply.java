@@ -32,8 +32,8 @@ public sealed interface GroupReply {
     /// Answers SetOffsets with one result per partition, in request order.
     record OffsetsSet(List<OffsetSet> results) implements GroupReply {}
 
-    /// @param previous what was committed before, if anything
-    /// @param now what is committed now, or would be; empty if it was refused
+    /// @param previous the previously committed offset, if any
+    /// @param now the new offset; empty if it was refused
     record OffsetSet(OptionalLong previous, OptionalLong now, Optional<Refused> refused) {}
 
     /// Answers CommitOffsets and DeleteOffsets with one result per partition, in request order. Empty means success.
@@ -60,15 +60,15 @@ public sealed interface GroupReply {
         RECONCILING
     }
 
-    /// @param members of either kind: a group has only one at a time
-    /// @param epoch in a classic group its generation
+    /// @param members the number of members, classic or not
+    /// @param epoch the group's epoch, or a classic group's generation
     /// @param classic empty unless it is a classic group with members
     record GroupSummary(
             GroupId group, GroupState state, int members, int epoch, Optional<ClassicReply.Summary> classic) {}
 
     /// @param reason why the group is not stable; empty text if it is
     /// @param delays the reasons in structured form; truncated if there are many
-    /// @param classicMembers of a classic group, which has no others
+    /// @param classicMembers the members, if this is a classic group
     record GroupDescription(
             GroupSummary summary,
             String reason,

@@ -54,7 +54,7 @@ public sealed interface GroupRequest {
 
     record Leave(GroupId group, MemberId member, int epoch) implements GroupRequest {}
 
-    /// Removes a static member, whoever asks.
+    /// Removes a static member. The caller need not be a member.
     record RemoveInstance(GroupId group, InstanceId instance) implements GroupRequest {}
 
     /// A transaction that is known to be open.

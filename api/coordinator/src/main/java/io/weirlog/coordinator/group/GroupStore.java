@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// All groups of one partition of `__offsets`, as its records make them. There is no other way to change them.
+/// The state of all groups in one partition of `__offsets`. Only applying records changes it.
 final class GroupStore {
     private final NavigableMap<GroupId, Group> groups = new TreeMap<>();
-    /// By producer, in the order in which they ended.
+    /// Each producer's last transaction, in the order in which they ended.
     private final LinkedHashMap<Long, LastTransaction> ended = new LinkedHashMap<>();
     /// Which groups have offsets pending, by producer; for lookups only.
     private final Map<Long, NavigableSet<GroupId>> withPending = new HashMap<>();
@@ -37,7 +37,7 @@ final class GroupStore {
         }
     }
 
-    /// @param shares in which the store counts the bytes of its records
+    /// @param shares the memory accounts in which the store counts the bytes of its records
     GroupStore(MemoryShares shares) {
         this.shares = shares;
     }

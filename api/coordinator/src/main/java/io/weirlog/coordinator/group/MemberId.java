@@ -2,7 +2,7 @@ package io.weirlog.coordinator.group;
 
 import java.util.UUID;
 
-/// Names one member of a group, for one life of its process.
+/// Identifies a group member for the lifetime of its process.
 public record MemberId(String value) implements Comparable<MemberId> {
     private static final int NAME_CHARS_MAX = 200;
 

@@ -15,7 +15,7 @@ final class RequestChecks {
         this.config = config;
     }
 
-    /// What is wrong with the request, whatever the state of the group. [GroupIdChecks] validates the group id.
+    /// Validates the request independently of the group's state. [GroupIdChecks] validates the group id.
     Optional<GroupReply.Refused> problem(GroupRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
             case GroupRequest.Join(var _, var member, var metadata) ->

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /// The in-memory state of a member. Each new coordinator starts it afresh.
 final class Session {
-    /// Since when each revoked partition has not been acknowledged.
+    /// The revocation time of each partition whose revocation is unacknowledged.
     private final NavigableMap<TopicPartition, Long> revokedAtMillis = new TreeMap<>();
 
     private long heardAtMillis;

@@ -25,7 +25,7 @@ final class Sessions {
         deadlines.remove(member);
     }
 
-    /// To be called whenever something in the member's session has changed.
+    /// Updates the member's deadline. Call it after every change to the session.
     void schedule(MemberKey member, MemberMetadata metadata) {
         get(member).ifPresent(session -> deadlines.set(member, session.dueAtMillis(metadata)));
     }

@@ -4,7 +4,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Optional;
 
-/// A pattern over topic names, or other names. It matches in time linear to the name (RE2), whoever wrote it.
+/// A pattern over topic names, or other names. RE2 matches in linear time, so untrusted patterns are safe.
 public final class TopicPattern {
     /// The maximum product of all counted repetitions. The memory needed to compile a pattern grows with it.
     private static final long REPETITIONS_MAX = 1_000;
@@ -24,7 +24,7 @@ public final class TopicPattern {
         return pattern.matches(topic);
     }
 
-    /// What is wrong with `text` as a pattern; empty if nothing is.
+    /// Returns why `text` is not a valid pattern, or empty if it is.
     public static Optional<String> problem(String text, int charsMax) {
         if (text.length() > charsMax) {
             return Optional.of(

@@ -50,7 +50,7 @@ public final class Topics {
         this.names = same.names;
     }
 
-    /// The same topics at a later index: the metadata went on, and none of them has changed.
+    /// Returns a copy for a later metadata index at which no topic has changed.
     public Topics at(long laterIndex) {
         return new Topics(laterIndex, this, queueControls);
     }

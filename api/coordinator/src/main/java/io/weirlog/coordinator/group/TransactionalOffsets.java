@@ -49,7 +49,7 @@ final class TransactionalOffsets {
         return unstable(id, partitions::contains);
     }
 
-    /// What the transaction would commit for a partition.
+    /// Returns the transaction's pending offset for a partition.
     Optional<CommittedOffset> pending(GroupId id, TopicPartition partition, GroupRequest.Transaction transaction) {
         return store.group(id)
                 .map(group -> group.pending(transaction.producerId()).get(partition))

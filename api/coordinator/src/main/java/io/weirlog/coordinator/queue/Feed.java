@@ -232,7 +232,8 @@ final class Feed {
             long unread =
                     ahead.recordsAfter(Math.max(source.offset(), leader.end().value()));
             source.books().truncatedUnread(source.ofDeadTopic() ? 0 : unread, changes);
-            // With offers left, the answer concerns their end. The next demand validates the cursor itself.
+            // If offers remain, the leader's answer refers to their end and not to the cursor. The next demand
+            // validates the cursor.
             if (ahead.isEmpty()) {
                 rewind(source, cursor.position().truncated(leader), changes);
             }

@@ -98,9 +98,10 @@ final class Growths {
             }
         }
 
-        /// Returns the source whose jobs go first, so that this one can go on. It is empty until they are offered.
+        /// Returns the source whose jobs go first, so that this one can go on. It is empty until they are
+        /// offered.
         ///
-        /// @param source has offered jobs
+        /// @param source a source with offered jobs
         Optional<Source> next(Source source) {
             return source.lookahead().first(source).keyHash() == Offer.Run.NO_KEY
                     ? Optional.of(source)

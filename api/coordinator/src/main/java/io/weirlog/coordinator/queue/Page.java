@@ -18,7 +18,7 @@ public record Page(Slot first, long sequence, OffsetSet offsets) {
                 first.number());
     }
 
-    /// @param like has the state of the jobs
+    /// @param like a slot whose state the jobs share
     static Page of(int number, Slot like, long sequence, OffsetSet offsets) {
         return new Page(like.with(number, like.span().part(offsets.first(), offsets.first() + 1)), sequence, offsets);
     }

@@ -78,7 +78,7 @@ final class Pages {
 
     /// Parks jobs, in an existing page if one fits.
     ///
-    /// @param like has the state of the jobs
+    /// @param like a slot whose state the jobs share
     /// @param leads whether they go before the parked jobs with their key, or after them
     void add(Source source, Slot like, OffsetSet offsets, long dueMillis, boolean leads, Changes changes) {
         long key = like.span().keyHash();

@@ -28,7 +28,7 @@ final class PendingReceipts {
 
     private final MemoryBudget budget;
     private final MemoryShares shares;
-    /// In the order of the log, so the producer that has been idle longest is first.
+    /// The entries are in log order, so the producer that has been idle longest is first.
     private final SequencedMap<Long, LastTransaction> ended = new LinkedHashMap<>();
 
     private final NavigableMap<String, WorkQueue> queuesWithPending = new TreeMap<>();

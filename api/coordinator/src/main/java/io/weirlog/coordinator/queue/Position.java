@@ -36,7 +36,7 @@ public record Position(long offset, long floor, List<EpochEnd> epochs) {
                 : Optional.of(epochs.getLast().epoch());
     }
 
-    /// @param epoch of the offset before `next`
+    /// @param epoch the leader epoch of the offset before `next`
     Position advancedTo(long next, Optional<LeaderEpoch> epoch) {
         if (epoch.isEmpty()) {
             return new Position(next, floor, epochs);

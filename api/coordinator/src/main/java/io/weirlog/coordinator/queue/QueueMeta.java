@@ -9,9 +9,9 @@ import java.util.UUID;
 
 /// The stored state of a queue apart from its partitions.
 ///
-/// @param metadataIndex of the topics by which the queue's cursors were last added or removed
+/// @param metadataIndex the metadata index at which the queue's cursors were last added or removed
 /// @param serial the queue's last serial number when this was written; see [Cursor]
-/// @param formerTotals of removed cursors
+/// @param formerTotals the totals of removed cursors
 /// @param letters dead letters that were copied and not kicked
 /// @param kicks records of the dead topic that the queue may still open; feature level 4 converts them to [KickRange]s
 /// @param requests the latest administrative requests, the oldest first

@@ -164,7 +164,8 @@ final class Selection {
     /// Leases or parks the source's first offered records. Returns false if there is no memory for that.
     private boolean openFirst(Source source) {
         var first = source.lookahead().first(source);
-        // After a growth, jobs that this take cannot get may have to be passed for the sake of later ones.
+        // After a topic has gained partitions, the cursor may have to pass jobs that this take cannot get, to reach
+        // later ones.
         boolean serves = mayServe(source) && roomIn(source) > 0;
         if (queue.hasControls() && (!serves || queue.pages().keys().blocks(first.keyHash(), source))) {
             // A kick's end and the order after a growth are known only for the first run.

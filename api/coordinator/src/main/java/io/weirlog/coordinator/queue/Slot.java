@@ -39,9 +39,9 @@ public record Slot(
         int crashes) {
     /// The records of a slot.
     ///
-    /// @param generation of the partition's cursor
+    /// @param generation the generation of the partition's cursor
     /// @param bytesEach the average size
-    /// @param keyHash of the only record, or `Offer.Run.NO_KEY`
+    /// @param keyHash the key hash of the only record, or `Offer.Run.NO_KEY`
     public record Span(
             TopicPartition partition,
             long generation,

@@ -155,7 +155,7 @@ final class Source {
         }
     }
 
-    /// @param epoch of the offset before `next`
+    /// @param epoch the leader epoch of the offset before `next`
     void advance(long next, Optional<LeaderEpoch> epoch, Changes changes) {
         Invariant.check(next >= offset(), "Q2: a cursor goes back from %d to %d", offset(), next);
         store(cursor.at(cursor.position().advancedTo(next, epoch)), changes);

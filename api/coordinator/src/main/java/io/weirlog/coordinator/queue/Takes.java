@@ -134,7 +134,7 @@ final class Takes {
                     .filter(take -> admission.correction(take.wish()).isPresent())
                     .forEach(take -> endWait(take.request(), changes));
         }
-        // Takes with the rights of one that got nothing get nothing either.
+        // If one take got no jobs, other takes with the same rights get none either.
         var unserved = new HashSet<TopicRights>();
         for (var line = waiting.values().iterator();
                 line.hasNext()

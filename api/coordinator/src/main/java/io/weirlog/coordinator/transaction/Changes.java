@@ -56,7 +56,7 @@ final class Changes {
         replies.add(new Decision.Reply<>(number, endings, Decision.Basis.DECIDED));
     }
 
-    /// Whether a step that nobody waits for should stop here and go on later.
+    /// Whether a background step has reached its record limit, and should continue later.
     boolean isLarge() {
         return records >= TransactionConfig.RECORDS_PER_TICK;
     }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// The result of a committed Write, kept to answer its retries.
 ///
-/// @param committedMillis since 1970; 0 if an older version wrote the record
+/// @param committedMillis the commit time in milliseconds since 1970; 0 if an older version wrote the record
 /// @param user is charged for the memory
 public record CommittedWrite(WriteKey key, List<WrittenRecords> records, long committedMillis, String user) {
     public CommittedWrite {

@@ -1,13 +1,13 @@
 package io.weirlog.coordinator.transaction;
 
-/// Who or what ended a transaction.
+/// The cause that ended a transaction.
 public enum EndCause {
-    /// Its own producer.
+    /// The transaction's own producer ended it.
     PRODUCER,
-    /// It was open for longer than its timeout.
+    /// The transaction was open for longer than its timeout.
     TIMEOUT,
     /// Another instance of the producer has taken over, or has sent the same request again.
     TAKEOVER,
-    /// An operator aborted it.
+    /// An operator aborted the transaction.
     OPERATOR
 }

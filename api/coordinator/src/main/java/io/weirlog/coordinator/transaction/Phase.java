@@ -28,7 +28,7 @@ public sealed interface Phase {
 
     /// The outcome is final and its markers are being written. [TransactionState#last] holds the outcome.
     ///
-    /// @param partitions that get a marker
+    /// @param partitions the partitions that get a marker
     record Ending(long beganMillis, NavigableSet<TopicPartition> partitions) implements Phase {
         public Ending {
             partitions = copyOf(partitions);

@@ -247,7 +247,7 @@ final class Producers {
         var producerId = release.producer().id();
         return switch (state.phase()) {
             case Phase.Idle _ -> false;
-            // In the same epoch it may add the partition at any moment.
+            // A producer in the same epoch may add the partition at any moment.
             case Phase.Open open ->
                 canWriteAs(state, release.producer())
                         || (state.producer().id() == producerId

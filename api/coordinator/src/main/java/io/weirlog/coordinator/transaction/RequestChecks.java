@@ -14,7 +14,7 @@ final class RequestChecks {
         this.config = config;
     }
 
-    /// What is wrong with the request, whatever the state of its id.
+    /// Validates the request independently of the transactional id's state.
     Optional<Refused> problem(TransactionRequest request) {
         return switch (request) { // No default: a new request must not compile until it is checked.
             case TransactionRequest.Init(var id, var timeoutMillis, var _, var _, var _, var _) ->

@@ -30,12 +30,12 @@ public record TransactionConfig(
     /// How long a request waits for a transaction to end before it is refused.
     public static final long WAIT_MILLIS_MAX = 5_000;
 
-    /// Work that no client waits for stops after so many records, and goes on with the next tick.
+    /// Background work stops after this many records, and continues at the next tick.
     static final int RECORDS_PER_TICK = 1_000;
 
     private static final long EXPIRY_CHECK_MILLIS_MAX = 600_000;
 
-    /// Has as many producers for Writes as the memory allows.
+    /// Returns a config with as many producers for Writes as the memory allows.
     public static TransactionConfig of(long memoryBytes, int timeoutMillisMax, long idleMillisMin, long idleMillisMax) {
         var writers = Math.clamp(memoryBytes / MEMORY_PARTS / Footprints.WRITER_BYTES, WRITERS_MIN, WRITERS_MAX);
         return new TransactionConfig(memoryBytes, writers, timeoutMillisMax, idleMillisMin, idleMillisMax);

@@ -42,7 +42,7 @@ public final class TransactionMachine {
     private boolean trimming;
     private long nowMillis;
 
-    /// @param partitionBudget for the partitions of transactions that are open or ending
+    /// @param partitionBudget the memory budget for the partitions of transactions that are open or ending
     public TransactionMachine(TransactionConfig config, MemoryBudget partitionBudget) {
         store = new TransactionStore(config, partitionBudget);
         transitions = new Transitions(store, spare);

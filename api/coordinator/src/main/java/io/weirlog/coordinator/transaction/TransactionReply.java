@@ -51,11 +51,11 @@ public sealed interface TransactionReply {
     /// Answers ListIds, sorted by id.
     record Listed(List<Summary> ids) implements TransactionReply {}
 
-    /// @param beganMillis of the transaction that is open or ending, since 1970
+    /// @param beganMillis the start of the open or ending transaction, in epoch milliseconds
     record Summary(TransactionalId id, Producer producer, State state, OptionalLong beganMillis) {}
 
     enum State {
-        /// It has had no transaction since it was made.
+        /// The id has had no transaction yet.
         EMPTY,
         OPEN,
         COMMITTING,

@@ -139,7 +139,7 @@ public sealed interface TransactionRequest {
     /// @param after ids that come after this; empty text for all
     record ListIds(String after, int countMax) implements TransactionRequest {}
 
-    /// Aborts the id's open transaction, whoever asks.
+    /// Aborts the id's open transaction. The caller need not be its producer.
     record Abort(TransactionalId id) implements TransactionRequest {}
 
     /// Forgets an idle id, as its expiry would.
@@ -147,7 +147,7 @@ public sealed interface TransactionRequest {
 
     /// Asks whether the producer's transaction may be aborted in one partition alone, whatever its id.
     ///
-    /// @param producer in the epoch of the transaction that is open in the partition
+    /// @param producer the producer, in the epoch of the transaction that is open in the partition
     /// @param fences also end that epoch, if an id still has it
     record Release(Producer producer, TopicPartition partition, boolean fences) implements TransactionRequest {}
 }

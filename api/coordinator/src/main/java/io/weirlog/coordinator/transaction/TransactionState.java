@@ -11,7 +11,7 @@ import java.util.UUID;
 /// @param timeoutMillis how long a transaction may be open
 /// @param last the transaction that was ended last
 /// @param request the id of the last Init request, so that its retry changes nothing
-/// @param usedMillis of the last change, since 1970
+/// @param usedMillis the time of the last change, in epoch milliseconds
 /// @param metadataIndex the index of the metadata that contained the partitions; only newer metadata can prove a
 ///     deletion
 /// @param user is charged for the memory: the one who made the id, or who sent the Write that it carries out

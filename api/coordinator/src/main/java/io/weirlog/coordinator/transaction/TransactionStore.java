@@ -28,7 +28,7 @@ final class TransactionStore {
     private int writers;
     private long metadataIndex;
 
-    /// @param partitionBudget for the partitions of transactions that are open or ending
+    /// @param partitionBudget the memory budget for the partitions of transactions that are open or ending
     TransactionStore(TransactionConfig config, MemoryBudget partitionBudget) {
         idHoldings = new IdHoldings(config);
         writes = new WriteHoldings(config);

@@ -20,7 +20,7 @@ final class WriteHoldings implements Holdings {
     static final long NEWEST_KEPT_MILLIS = 60_000;
 
     private final MemoryShares shares;
-    /// Both are in the order of the commits.
+    /// Both maps are in commit order.
     private final SequencedMap<UUID, CommittedWrite> all = new LinkedHashMap<>();
     private final NavigableMap<String, SequencedMap<UUID, Numbered>> byUser = new TreeMap<>();
 

@@ -4,5 +4,5 @@ import io.weirlog.common.TopicPartition;
 
 /// The position of a Write's records in one partition.
 ///
-/// @param leaderEpoch in which they were appended
+/// @param leaderEpoch the epoch in which the records were appended
 public record WrittenRecords(TopicPartition partition, long baseOffset, int records, int leaderEpoch) {}

@@ -49,7 +49,8 @@ public final class AclMapping {
         var entry = binding.entry();
         var type = pattern.resourceType();
         var operation = entry.operation();
-        // These would otherwise become a literal rule, a denial, and a rule for all hosts.
+        // An unknown pattern type, an unknown permission and an empty host would otherwise become a literal rule, a
+        // denial, and a rule for all hosts.
         if (binding.isUnknown() || entry.host().isEmpty()) {
             throw Errors.INVALID_REQUEST.exception("the rule has an unknown element, or an empty host");
         }

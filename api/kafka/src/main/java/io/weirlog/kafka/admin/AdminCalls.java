@@ -38,8 +38,8 @@ import org.apache.kafka.common.requests.ApiError;
 /// Calls the services for administration within this process, on behalf of a request's client. All calls of one request
 /// share its timeout.
 final class AdminCalls {
-    /// For requests without a timeout. Some bindings of librdkafka send 0 and count a timeout as success, so the work
-    /// has to be done all the same.
+    /// The wait for requests without a timeout. Some bindings of librdkafka send 0 and count a timeout as success,
+    /// so the work must still be done.
     private static final int WAIT_MILLIS_DEFAULT = 30_000;
 
     private static final int WAIT_MILLIS_MAX = 300_000;

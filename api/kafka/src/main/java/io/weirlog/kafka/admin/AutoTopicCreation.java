@@ -49,7 +49,8 @@ final class AutoTopicCreation {
     private boolean isMissing(String name) {
         return broker.topics().image().topic(name).isEmpty()
                 && TopicNames.problem(name).isEmpty()
-                // These would stay empty: the cluster keeps groups and transactions elsewhere.
+                // Kafka's internal topics would stay empty, because the cluster keeps groups and transactions
+                // elsewhere.
                 && !Topic.isInternal(name)
                 && !InternalTopics.isInternal(name, broker.topics().image().featureLevel());
     }

@@ -35,12 +35,12 @@ public final class ClusterView {
         this.listener = listener;
     }
 
-    /// Where Kafka's clients reach a broker; empty if they cannot.
+    /// Returns a broker's endpoint for Kafka clients, if it has one.
     public Optional<Endpoint> endpoint(BrokerId broker) {
         return topics.endpoint(broker, listener);
     }
 
-    /// Where a client finds the leader of a partition (KIP-951).
+    /// A partition's leader and its endpoint (KIP-951).
     public record Leader(BrokerId id, LeaderEpoch epoch, Endpoint endpoint, Optional<String> rack) {}
 
     /// Empty if the partition has no leader, or one that has no port for Kafka's clients.

@@ -29,7 +29,7 @@ public sealed interface Reply {
         return new Body(message);
     }
 
-    /// For a response that is ready at once.
+    /// Wraps a response that is ready immediately.
     static CompletableFuture<Reply> now(ApiMessage message) {
         return CompletableFuture.completedFuture(of(message));
     }

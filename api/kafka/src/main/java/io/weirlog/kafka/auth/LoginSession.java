@@ -75,7 +75,7 @@ public final class LoginSession {
         }
     }
 
-    /// @param client what is known of the connection so far
+    /// @param client the connection's identity before any login
     public LoginSession(Dependencies dependencies, boolean tls, ClientIdentity client) {
         this.dependencies = dependencies;
         this.tls = tls;
@@ -96,7 +96,7 @@ public final class LoginSession {
         return client;
     }
 
-    /// The client as it is known now.
+    /// Returns the client's current identity.
     ///
     /// @param clientId the client id in the request header
     public ClientIdentity client(String clientId) {

@@ -14,13 +14,14 @@ import java.util.TreeSet;
 /// It also reports only once that it has given up a partition. The coordinator may have begun a new epoch by then, and
 /// ignores the report. `held` keeps it, so that the next heartbeat repeats it.
 ///
-/// @param epoch of the last answer
-/// @param assigned in that epoch
+/// @param epoch the member epoch of the last answer
+/// @param assigned the assignment in that epoch
 /// @param held an upper bound of the partitions that the member holds: those it reported last, and all assigned since
 record ConsumerMember(
         MemberMetadata metadata, int epoch, NavigableSet<TopicPartition> assigned, NavigableSet<TopicPartition> held) {
 
-    /// From the group's description: revoked partitions count as held until the member reports otherwise.
+    /// Rebuilds the state from the group's description. Revoked partitions count as held until the member reports
+    /// otherwise.
     static ConsumerMember of(GroupReply.MemberDescription member) {
         var current = member.current();
         var assigned = current.assigned().navigableKeySet();

@@ -28,7 +28,7 @@ public final class GroupCalls {
     private final Executor executor;
     private final String user;
 
-    /// For requests that cannot make a group grow; see [#from].
+    /// Creates the calls for requests that cannot make a group grow; see [#from].
     ///
     /// @param executor builds the responses, off the coordinators' threads
     public GroupCalls(LocalGroups groups, TopicLookup topics, Executor executor) {
@@ -42,7 +42,7 @@ public final class GroupCalls {
         this.user = user;
     }
 
-    /// The same calls, with the client's user charged for the memory that they take.
+    /// Returns a copy that charges the memory of its requests to the client's user.
     public GroupCalls from(RequestContext context) {
         return new GroupCalls(groups, topics, executor, context.client().principalName());
     }
@@ -60,10 +60,10 @@ public final class GroupCalls {
         return ask(new GroupRequest.Classic(request));
     }
 
-    /// Sends a request whose answer depends on other members. The wait ends when the connection does. The member stays
-    /// in the group until its session times out, as in Kafka: its client may come back.
+    /// Sends a request whose answer depends on other members. The wait ends when the connection does. The member
+    /// stays in the group until its session times out, as in Kafka: its client may come back.
     ///
-    /// @param context of a request that has been read completely
+    /// @param context the context of a request that has been read completely
     CompletableFuture<GroupReply> await(ClassicRequest request, RequestContext context, long waitMillisMax) {
         context.frame().letGo();
         var answer = from(context).send(new GroupRequest.Classic(request));

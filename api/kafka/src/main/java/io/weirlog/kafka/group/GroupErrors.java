@@ -52,7 +52,7 @@ public final class GroupErrors {
         throw new CompletionException(cause);
     }
 
-    /// As above, for members whose coordinator assigns (KIP-848).
+    /// Maps a failure for members whose coordinator assigns (KIP-848).
     ///
     /// @param oldEpoch replaces the error about the generation, which they do not know
     static ApiException of(Throwable failure, Errors oldEpoch) {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 /// ```
 final class CommittedBatches {
     private final List<ByteBuffer> batches = new ArrayList<>();
-    /// Where the last batch ends, or the first has to begin.
+    /// The end offset of the last batch, or initially the offset at which the first must begin.
     private long end;
 
     private CommittedBatches(long from) {

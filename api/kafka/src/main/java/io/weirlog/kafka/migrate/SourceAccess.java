@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// The ACLs, quotas and users of a Kafka cluster, each in a fixed order.
 ///
-/// @param users who have a password in Kafka
+/// @param users the users who have a password in Kafka
 /// @param notes for the operator, about the cluster as a whole
 public record SourceAccess(
         List<Entry<AclRule>> acls, List<Entry<Limit>> limits, List<String> users, List<String> notes) {

@@ -2,7 +2,7 @@ package io.weirlog.kafka.migrate;
 
 import java.util.Map;
 
-/// A consumer group with what it has committed.
+/// A consumer group with its committed offsets.
 ///
 /// @param active whether it has members
 /// @param offsets by topic and partition

@@ -49,7 +49,7 @@ public final class KafkaListener implements ClientListener {
     private final Channel listening;
     private volatile boolean drains;
 
-    /// The handlers, and what they run with.
+    /// The request handlers and their dependencies.
     ///
     /// @param listener the port's name in the list of clients and in the audit trail
     /// @param executor for requests whose handlers may block

@@ -63,7 +63,8 @@ final class QuotaGate {
                         thread);
     }
 
-    /// The connection pauses for a debt. A long pause must not count as a wait, so the request queues again after it.
+    /// Reports that the connection pauses for an exceeded quota. A long pause must not count as a wait, so the
+    /// request queues again after it.
     void pauses(Duration pause) {
         if (pause.compareTo(WAIT_MAX.dividedBy(2)) > 0) {
             withdraw();

@@ -23,7 +23,7 @@ final class ResponseWriter implements Writable {
     private final boolean tls;
     private final ByteBuf fields;
     private final List<Object> parts = new ArrayList<>(1);
-    /// Where in `fields` the next part begins.
+    /// The position in `fields` at which the next part begins.
     private int cutAt;
 
     private ResponseWriter(ByteBufAllocator buffers, boolean tls, int fieldBytes) {
@@ -31,10 +31,10 @@ final class ResponseWriter implements Writable {
         this.fields = buffers.directBuffer(fieldBytes, fieldBytes);
     }
 
-    /// An answer as a connection writes it.
+    /// An encoded response.
     ///
     /// @param parts buffers, file regions or chunked inputs, to be written one after the other
-    /// @param bytes of all parts
+    /// @param bytes the size of all parts
     record Encoded(List<Object> parts, int bytes) {
         /// Releases a response that will not be sent.
         void release() {

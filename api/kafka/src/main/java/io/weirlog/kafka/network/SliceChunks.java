@@ -14,7 +14,7 @@ final class SliceChunks implements ChunkedInput<ByteBuf> {
     private final LogSlice slice;
     private int position;
 
-    /// Takes the slice over.
+    /// Takes ownership of the slice.
     SliceChunks(LogSlice slice) {
         this.slice = slice;
     }

@@ -10,9 +10,9 @@ import io.weirlog.server.partition.IsolationLevel;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
-/// What a fetch has found in one partition.
+/// A fetch's result for one partition.
 ///
-/// @param answer as the client gets it, records included
+/// @param answer the response entry, records included
 /// @param slice to be closed if the answer is not sent; empty if the answer has a copy
 /// @param more the condition to wait for; empty if the response must be sent at once, because it has news such as an
 ///     error, or more records are already available

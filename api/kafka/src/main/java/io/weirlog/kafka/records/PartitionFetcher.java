@@ -46,7 +46,7 @@ final class PartitionFetcher {
     private static final long UNKNOWN_OFFSET = -1;
     /// From this version on, a client at the wrong broker learns the leader.
     private static final int LEADERS_SINCE = 12;
-    /// From this version on, it also learns the leader's address (KIP-951).
+    /// From this version on, the client also learns the leader's address (KIP-951).
     private static final int ENDPOINTS_SINCE = 16;
 
     private final Sources sources;

@@ -29,7 +29,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class PendingProduce {
     /// From this version on, a broker that is not the leader names the leader in its response (KIP-951).
     private static final int LEADERS_SINCE = 10;
-    /// In this version a batch outside a transaction lets the producer abort and continue. Later ones open it.
+    /// In this version a batch outside a transaction lets the producer abort and continue. Later ones open the
+    /// transaction.
     private static final int ABORTABLE_IN = 11;
 
     private final PartitionLookup partitions;

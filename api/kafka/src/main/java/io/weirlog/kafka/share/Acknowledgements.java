@@ -157,7 +157,8 @@ final class Acknowledgements {
                 one -> errors.put(SharePartition.of(one.partition()), new ApiError(error, cause.getMessage())));
     }
 
-    /// Has an entry for each added partition: clients fail the acknowledgements of one that an answer lacks.
+    /// Returns an entry for every added partition, because clients fail the acknowledgements of a partition that
+    /// the response omits.
     Map<SharePartition, ApiError> errors() {
         return errors;
     }

@@ -8,7 +8,7 @@ import io.weirlog.v1.QueueSummary;
 import io.weirlog.v1.QueueTopic;
 import java.util.Set;
 import java.util.stream.Collectors;
-/// What this port needs to know about the queue of a share group.
+/// The state of a share group's queue, as far as the Kafka port needs it.
 ///
 /// @param settings Kafka's defaults if there is no queue
 /// @param ready the partitions with records that a worker could take
@@ -29,7 +29,7 @@ record QueueView(Kind kind, QueueSettings settings, Set<String> topics, Set<Topi
         CONFIGS,
         /// A Kafka client has created it. Its members choose its topics.
         SHARE_GROUP,
-        /// It was created as a queue, with topics that an administrator chose.
+        /// The group was created as a queue, with topics that an administrator chose.
         QUEUE
     }
 

@@ -89,7 +89,7 @@ public final class ShareGroupHeartbeatHandler
         var existing = profile.topics().stream()
                 .flatMap(name -> image.topic(name).stream())
                 .toList();
-        // A topic that the member may not read is assigned all the same, so that its fetch reports the denial.
+        // A topic that the member may not read is still assigned, so that its fetch reports the denial.
         var readable = existing.stream()
                 .map(TopicImage::name)
                 .filter(name -> authorizer.permits(Operation.READ, ResourceType.TOPIC, name))

@@ -137,7 +137,7 @@ final class ShareQueues {
         }
         var change = AlterQueueRequest.newBuilder().setQueue(group).addAllSetTopics(added);
         if (view.kind() == QueueView.Kind.QUEUE) {
-            // Its other workers would get the jobs of these topics.
+            // The queue's other workers would get the jobs of these topics.
             context.authorizer().require(Operation.ALTER_CONFIGS, ResourceType.GROUP, group);
         } else {
             change.getSettingsBuilder().putShareConfigs(QueueView.MARK, QueueView.MARK_GROUP);

@@ -28,7 +28,7 @@ public final class HealObstacles {
     private CompletableFuture<Map<ReplicaId, Obstacle>> last = CompletableFuture.completedFuture(Map.of());
     private long reusedUntilNanos = System.nanoTime();
 
-    /// @param executor for tasks that block
+    /// @param executor runs blocking tasks
     public HealObstacles(BalanceCalls brokers, LiveConfig config, Executor executor) {
         this.brokers = brokers;
         this.config = config;

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// One key of the configuration.
 ///
-/// @param defaultText in the form that a user would write; absent: the key may stay without a value
+/// @param defaultText the default as a user would write it; absent if the key may stay unset
 /// @param doc a one-line description for users
 public record ConfigKey<T>(String name, ConfigType<T> type, Optional<String> defaultText, String doc, Scope scope) {
     /// The prefix of the environment variables that are ours.
@@ -15,9 +15,9 @@ public record ConfigKey<T>(String name, ConfigType<T> type, Optional<String> def
     public enum Scope {
         /// Only in the node's own configuration, with a restart.
         RESTART,
-        /// Also at run time, for the whole cluster.
+        /// The key can also change at run time, for the whole cluster.
         CLUSTER,
-        /// Also at run time, for the whole cluster or for one node.
+        /// The key can also change at run time, for the whole cluster or for one node.
         NODE
     }
 

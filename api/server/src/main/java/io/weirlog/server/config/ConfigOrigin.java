@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /// Where a value came from; `toString` returns the text for people.
 public sealed interface ConfigOrigin {
-    /// @param name as it was typed, such as `--port` or `-c`
+    /// @param name the flag as it was typed, such as `--port` or `-c`
     record Flag(String name) implements ConfigOrigin {
         @Override
         public String toString() {

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/// What `http.port` serves, and how.
+/// The settings of `http.port`.
 ///
 /// @param tls whether the port uses TLS, with the node's certificates
 /// @param console whether a broker serves the console, if the port is as secure as the others
@@ -28,7 +28,7 @@ public record HttpConfig(
         NONE,
         /// `http.records.read`: records, but no users, rules or changes.
         READ,
-        /// `http.records.enable`: everything.
+        /// `http.records.enable` allows both reads and changes.
         READ_AND_CHANGE
     }
 }

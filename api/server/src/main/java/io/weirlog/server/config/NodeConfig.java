@@ -90,7 +90,7 @@ public record NodeConfig(
         }
     }
 
-    /// Where the node listens; a port 0 means any free one.
+    /// The node's listeners. Port 0 selects any free port.
     ///
     /// @param clientHost the address that the client port is bound to
     /// @param advertisedHost the name that clients are told to use; absent: `clientHost`, or the machine's own name
@@ -116,7 +116,7 @@ public record NodeConfig(
         }
     }
 
-    /// Where Kafka's clients are served, at `clientHost`.
+    /// The listener for Kafka clients, bound to `clientHost`.
     ///
     /// @param port 0: any free one
     /// @param advertisedHost the host advertised to Kafka clients; absent: the one advertised to other clients
@@ -286,7 +286,7 @@ public record NodeConfig(
             int callsPerAddressMax,
             int requestMemoryPercentPerAddress) {}
 
-    /// Where and how a broker keeps its partitions' logs.
+    /// The settings of a broker's partition logs.
     ///
     /// @param directories the data directories, at least one
     /// @param recoveryThreads logs opened at the same time

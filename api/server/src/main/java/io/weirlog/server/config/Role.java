@@ -2,7 +2,7 @@ package io.weirlog.server.config;
 
 import java.util.Locale;
 
-/// What a node does in its cluster; one node may do both.
+/// A node's role in its cluster. One node may have both roles.
 public enum Role {
     /// Holds partitions and serves clients.
     BROKER,

@@ -83,7 +83,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             return List.of();
         }
 
-        /// Takes the replicas that the active controller bars from in-sync sets for the next seconds.
+        /// Receives the replicas that the active controller bars from in-sync sets for the next seconds.
         default void bar(Map<BrokerId, Set<TopicPartition>> replicas) {}
     }
 
@@ -130,7 +130,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         return await(BrokerStanding::getMayStop, timeout, Duration.ofMillis(GIVE_UP_MILLIS));
     }
 
-    /// Says that this broker has stopped serving, and waits until it is out of service.
+    /// Reports that this broker has stopped serving, and waits until it is out of service.
     public boolean stopped(Duration timeout) throws InterruptedException {
         wish(BrokerWish.BROKER_WISH_STOP);
         return await(BrokerStanding::getFenced, timeout, Duration.ofMillis(GIVE_UP_MILLIS));

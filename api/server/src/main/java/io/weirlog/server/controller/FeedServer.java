@@ -84,7 +84,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     }
 
     /// @param known the follower's metadata index, or 0 if it has none
-    /// @param position of those metadata. A follower of another history gets no change (M5)
+    /// @param position the history position of those metadata. A follower of another history gets no change (M5)
     void follow(long known, Optional<HistoryPosition> position, ServerCallStreamObserver<FollowMetadataResponse> call) {
         if (followers.size() >= FOLLOWERS_MAX) {
             call.onError(Problems.toStatus(ServerProblems.overloaded("followers of the metadata")));

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Both ends of `weirlog.internal.v1.VoterService`.
+/// The client and server sides of `weirlog.internal.v1.VoterService`.
 public record VoterCalls(NodeIdentity identity, NodeConnections connections) {
     private static final Logger LOG = LoggerFactory.getLogger(VoterCalls.class);
     private static final long ANSWER_MILLIS_MAX = 3_000;

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// One RPC that a coordinator answers, as its messages and as the machine knows it.
+/// Maps an RPC that a coordinator answers to the requests and replies of its machine.
 ///
-/// @param <M> the message that asks
-/// @param <A> the message that answers
-/// @param <Q> what the machine is asked
-/// @param <R> what it answers
-/// @param rpc how another broker is asked
-/// @param id of what the message asks for: it lies in the partition of that
-/// @param removal empty: what the first request did, the next one finds done
-/// @param again what to ask of the next coordinator when one has not answered
+/// @param <M> the request message
+/// @param <A> the response message
+/// @param <Q> the machine's request
+/// @param <R> the machine's reply
+/// @param rpc the method for forwarding to another broker
+/// @param id extracts the id that determines the coordinator's partition
+/// @param removal present if a retry would fail because the first attempt removed its subject
+/// @param again builds the request for the next coordinator after one has not answered
 public record CoordinatorCall<M, A, Q, R>(
         MethodDescriptor<M, A> rpc,
         Function<M, String> id,
@@ -46,13 +46,13 @@ public record CoordinatorCall<M, A, Q, R>(
         return new CoordinatorCall<>(rpc, id, routing, reader, writer, removal, next);
     }
 
-    /// Of a call that removes something.
+    /// Makes a deletion safe to retry.
     ///
-    /// @param absent what it is refused with once that is gone
-    /// @param answer to one that comes again because the answer to the first was lost
+    /// @param absent the error reason once the subject is deleted
+    /// @param answer the response to a retry whose first response was lost
     public record Removal<A>(ErrorReason absent, A answer) {}
 
-    /// What a message asks of the machine, or what is wrong with it.
+    /// The result of parsing a message: a request for the machine, or a validation error.
     public sealed interface Read<Q> {
         record Request<Q>(Q request) implements Read<Q> {}
 

@@ -83,7 +83,7 @@ public final class CoordinatorCalls<Q, R> {
         return pending.answer;
     }
 
-    /// As [#call], for callers on a thread of the executor: it begins here.
+    /// As [#call], for callers on a thread of the executor: the call starts on the calling thread.
     public <M, A> CompletableFuture<A> callFromHere(CoordinatorCall<M, A, Q, R> call, M message, long waitMillisMax) {
         var pending = new Pending<>(call, message, deadline(waitMillisMax));
         pending.attempt();
@@ -215,7 +215,7 @@ public final class CoordinatorCalls<Q, R> {
                 if (failure == null) {
                     answer.complete(response);
                 } else if (failure instanceof TimeoutException) {
-                    // It may wait for replicas that are gone, for as long as they are.
+                    // The local coordinator may wait indefinitely for replicas that are down.
                     unanswered(ServerProblems.leaderSilent(topics.self(), "the request timed out"));
                 } else {
                     unanswered(Relay.problem(new BrokerId(leader.get().getBrokerId()), failure));

@@ -45,7 +45,7 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
     private final Relay relay;
     private final Subject<M, A, T> subject;
 
-    /// @param type of the right that shows an item to a client
+    /// @param type the resource type on which a client needs a right to see an item
     public record Subject<M, A, T>(
             MethodDescriptor<M, A> rpc, RelayedRpc relayed, ResourceType type, Function<T, String> id) {}
 
@@ -79,7 +79,7 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
 
     /// Returns one page for the whole cluster. A coordinator that cannot be asked is a problem in the response.
     ///
-    /// @param rights of the caller: items that it may not see are left out
+    /// @param rights the caller's rights; items that it may not see are left out
     public final CompletableFuture<A> everywhere(M request, CallRights rights) {
         var query = query(request);
         if (query.pageSize() < 0 || query.pageSize() > PAGE_SIZE_MAX) {

@@ -39,7 +39,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     private final Map<TopicPartition, Coordinator<Q, R>> running = new HashMap<>();
     /// The reload delays of partitions whose coordinators ended by themselves. Guarded by this object.
     private final Map<TopicPartition, ReloadBackoff> backoffs = new HashMap<>();
-    /// Coordinators read it on their own threads.
+    /// Coordinators read this field on their own threads.
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
     private boolean closed;

@@ -20,7 +20,7 @@ public final class FollowedTopics {
         return topics;
     }
 
-    /// As [CoordinatorKind#follow].
+    /// See [CoordinatorKind#follow].
     public void follow(MetadataImage image, boolean topicsChanged) {
         if (topicsChanged) {
             topics = own.in(image).isEmpty() ? Topics.NONE : all(image);

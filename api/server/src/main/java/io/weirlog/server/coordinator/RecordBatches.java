@@ -31,7 +31,7 @@ final class RecordBatches {
     /// Encoded records, in one batch.
     record Encoded(ByteBuffer batch, int records) {}
 
-    /// Takes records in the order of the log.
+    /// Receives records in the order of the log.
     @FunctionalInterface
     interface Replay {
         void accept(KeyedRecord record) throws MalformedRecordException;

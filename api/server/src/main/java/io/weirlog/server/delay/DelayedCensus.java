@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 
 /// The delayed jobs of the whole cluster.
 ///
-/// A parcel leaves the count of one step a moment before it enters that of the next. Each move appends to both logs,
-/// so a sum is exact if two samples in a row cover the same ends of all logs. Busy steps may never allow that. Each
-/// topic then gets the largest count of samples that span several such moments.
+/// A parcel leaves the count of one step a moment before it enters that of the next. Each move appends to both logs, so
+/// a sum is exact if two samples in a row cover the same ends of all logs. Busy steps may never allow that. Each topic
+/// then gets the largest count of samples that span several such moments.
 ///
-/// @param jobs by the id of their topic, as text
+/// @param jobs the job counts, keyed by topic id as text
 /// @param gone the jobs of deleted topics, by name
 public record DelayedCensus(Map<String, Long> jobs, Map<String, Long> gone) {
     public static final DelayedCensus NONE = new DelayedCensus(Map.of(), Map.of());

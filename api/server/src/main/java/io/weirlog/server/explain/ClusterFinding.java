@@ -30,9 +30,9 @@ public sealed interface ClusterFinding extends Finding {
     record DirectoryFailed(BrokerId broker, String directory, Optional<Since> since, Optional<DirectoryAdvice> advice)
             implements ClusterFinding {}
 
-    /// Its disk hangs, or has missed a deadline lately.
+    /// A directory's disk hangs, or has missed a deadline lately.
     ///
-    /// @param delayMillis the longest wait for it
+    /// @param delayMillis the longest wait for the disk
     record DirectoryLate(BrokerId broker, String directory, long delayMillis) implements ClusterFinding {}
 
     /// No more than `disk.reserve` is left.
@@ -67,7 +67,7 @@ public sealed interface ClusterFinding extends Finding {
     /// @param times how often the broker has registered within the last half hour
     record Restarts(BrokerId broker, int times, Optional<Since> since) implements ClusterFinding {}
 
-    /// @param nodes by version
+    /// @param nodes the nodes that run each version
     record VersionsDiffer(Map<String, List<BrokerId>> nodes) implements ClusterFinding {}
 
     /// @param nodes by their transitional mode

@@ -26,7 +26,7 @@ public record FindingText(
         warnings = Map.copyOf(warnings);
     }
 
-    /// @param commands that lose no data
+    /// @param commands commands that lose no data
     FindingText(
             FindingKind kind,
             String what,

@@ -47,7 +47,8 @@ public final class GroupCauses {
 
     /// Returns the findings, the most severe first.
     ///
-    /// @param stalled as the coordinator last measured; a partition that has moved since is not stuck
+    /// @param stalled the stalled partitions as the coordinator last measured; a partition that has moved since is
+    ///     not stuck
     static List<GroupFinding> of(DescribeGroupResponse group, List<StalledPartition> stalled, Instant now) {
         var findings = new ArrayList<GroupFinding>();
         revocations(group, now).forEach(findings::add);

@@ -56,7 +56,7 @@ public sealed interface GroupFinding extends Finding {
         }
     }
 
-    /// @param offset of the first unread record
+    /// @param offset the offset of the first unread record
     /// @param age how long the first record has waited
     /// @param member the partition's owner; empty if it is unassigned
     record PartitionBehind(PartitionName partition, long offset, long records, Duration age, Optional<String> member) {}

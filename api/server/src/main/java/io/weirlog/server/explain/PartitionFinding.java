@@ -55,7 +55,7 @@ public sealed interface PartitionFinding extends Finding {
         }
     }
 
-    /// What keeps a replica from being in sync.
+    /// The reason why a replica is out of sync.
     sealed interface ReplicaTrouble {
         record OutOfService() implements ReplicaTrouble {}
 

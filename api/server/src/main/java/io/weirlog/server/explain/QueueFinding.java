@@ -37,7 +37,7 @@ public sealed interface QueueFinding extends Finding {
 
     record BlockedKey(String queue, PartitionName partition, long offset, long blocked) implements QueueFinding {}
 
-    /// @param topic empty: the jobs were only counted
+    /// @param topic the dead topic, or empty if the jobs were only counted
     record DeadJobs(String queue, long jobs, Optional<String> topic) implements QueueFinding {}
 
     record LettersStuck(String queue, LetterObstacle obstacle) implements QueueFinding {}

@@ -17,7 +17,7 @@ public sealed interface SetupFinding extends Finding {
     /// @param others the brokers that have the port
     record ListenerMissing(BrokerId broker, String key, List<BrokerId> others) implements SetupFinding {}
 
-    /// It has less than half of its share of the replicas.
+    /// A broker has less than half of its share of the replicas.
     ///
     /// @param mean the replicas of an average broker
     /// @param canRebalance whether the feature level allows a rebalance

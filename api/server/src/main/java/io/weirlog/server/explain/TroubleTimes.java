@@ -33,7 +33,7 @@ public final class TroubleTimes implements MetadataListener {
     /// The last seen epoch of each broker.
     private final Map<BrokerId, BrokerEpoch> lives = new HashMap<>();
 
-    /// @param outOfSync by replica
+    /// @param outOfSync the time at which each replica fell out of sync
     record PartitionTimes(Optional<Since> leaderless, Map<BrokerId, Since> outOfSync) {
         static final PartitionTimes NONE = new PartitionTimes(Optional.empty(), Map.of());
 

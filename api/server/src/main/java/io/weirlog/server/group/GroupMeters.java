@@ -89,7 +89,7 @@ public final class GroupMeters implements AutoCloseable {
         }
     }
 
-    /// Where the meters learn of the groups.
+    /// The sources of the group metrics.
     public record Sources(
             CoordinatorCalls<GroupRequest, GroupReply> calls,
             GroupListing listing,

@@ -96,7 +96,7 @@ public final class GroupRpcs {
                     GroupRequests::deleteOffsets,
                     (request, reply, coordinator, _) -> GroupResponses.deleted(request, reply, coordinator));
 
-    /// Takes only offsets that are already resolved.
+    /// This call accepts only offsets that are already resolved.
     static final CoordinatorCall<SetOffsetsRequest, SetOffsetsResponse, GroupRequest, GroupReply> SET_OFFSETS = call(
             GroupsServiceGrpc.getSetOffsetsMethod(),
             SetOffsetsRequest::getGroupId,

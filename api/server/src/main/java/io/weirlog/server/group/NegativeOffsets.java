@@ -25,7 +25,7 @@ public final class NegativeOffsets {
         return offset.hasNegativeOffset() && offset.getNegativeOffset() == LATEST;
     }
 
-    /// Where a reader continues.
+    /// Converts a committed offset to the position at which a consumer resumes.
     public static StartPosition position(CommittedOffset offset) {
         var position = StartPosition.newBuilder();
         if (!offset.hasNegativeOffset()) {

@@ -20,13 +20,13 @@ final class SeriesStore {
 
     private final int width;
     private final long bytesMax;
-    /// In the order of `activeSlot`.
+    /// The series, sorted by `activeSlot`.
     private final SequencedMap<SeriesKey, Series> series = new LinkedHashMap<>();
 
     private long bytes;
     private long overflowEndSlot = Long.MIN_VALUE;
 
-    /// @param name of a group or queue, otherwise empty
+    /// @param name the name of a group or queue, otherwise empty
     /// @param topicId empty for a series that belongs to no topic
     record SeriesKey(String name, ByteString topicId) {}
 

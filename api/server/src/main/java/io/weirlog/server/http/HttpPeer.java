@@ -12,11 +12,11 @@ import javax.net.ssl.SSLSession;
 
 /// The other end of a connection to the HTTP port.
 ///
-/// @param client with the subject of its certificate, if it has one
+/// @param client the client's identity, with the subject of its certificate, if it has one
 /// @param fromHere whether it is on this machine
 /// @param certified whether TLS has verified a certificate of the client, which need not have a subject
 record HttpPeer(ClientIdentity client, boolean fromHere, boolean certified) {
-    /// @param channel has delivered a request, so its handshake is over
+    /// @param channel a channel that has delivered a request, so its TLS handshake is complete
     static HttpPeer of(Channel channel) {
         var from = address(channel.remoteAddress());
         boolean fromHere = from.isLoopbackAddress() || from.equals(address(channel.localAddress()));

@@ -31,7 +31,7 @@ record JsonFields(JsonObject object, String where) {
         return new JsonFields(object, where);
     }
 
-    /// Empty if it is absent or null.
+    /// Returns empty if the field is absent or null.
     Optional<JsonElement> get(String name) {
         return Optional.ofNullable(object.get(name)).filter(element -> !element.isJsonNull());
     }

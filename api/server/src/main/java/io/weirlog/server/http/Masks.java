@@ -74,7 +74,7 @@ record Masks(Set<String> fields) {
         return header.toBuilder().setValue(value).build();
     }
 
-    /// The same bytes if there is nothing to hide.
+    /// Masks the configured fields. Returns the input itself if nothing needs masking.
     private ByteString of(ByteString bytes) {
         int begin = hasSchema(bytes) ? SCHEMA_BYTES : 0;
         var json = bytes.substring(begin);

@@ -9,7 +9,7 @@ public interface Readiness {
         /// Registered, not fenced, and all its partitions are open.
         record Ready() implements State {}
 
-        /// @param why for people: what the node is doing or waiting for
+        /// @param why a description of what the node is doing or waiting for
         record NotReady(String why) implements State {}
     }
 }

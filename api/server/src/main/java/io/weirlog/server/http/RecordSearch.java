@@ -35,7 +35,7 @@ final class RecordSearch {
     private final RecordFilter filter;
     private final FoundRecords found;
 
-    /// Of each partition, the first offset that was not searched yet.
+    /// The next offset to search in each partition.
     private final SortedMap<Integer, Long> positions;
     /// The partitions that may have more records. One that made progress moves to the end, so that none starves.
     private final SequencedSet<Integer> unread;

@@ -69,7 +69,7 @@ final class SearchCalls {
     /// @param waitMax how long to wait for a first record if there is none
     private record Page(int recordsMax, Duration waitMax, boolean base64) {}
 
-    /// Where a search begins in each partition.
+    /// The start offset of a search in each partition.
     ///
     /// @param problems the errors of partitions whose offset lookup failed
     record Beginnings(SortedMap<Integer, Long> positions, SortedMap<Integer, Problem> problems) {
@@ -164,7 +164,7 @@ final class SearchCalls {
     }
 
     /// @param count how many partitions the topic has
-    /// @param wanted empty: the first [#PARTITIONS_MAX]
+    /// @param wanted the requested partitions, or empty for the first [#PARTITIONS_MAX]
     private static SortedSet<Integer> chosen(String topic, int count, Optional<String> wanted) throws HttpRefusal {
         var partitions = new TreeSet<Integer>();
         for (var part :

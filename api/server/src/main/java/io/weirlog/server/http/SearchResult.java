@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /// The outcome of a search in either direction.
 ///
 /// @param next the offset of each partition at which newer records begin
-/// @param problems of the partitions that could not be read
+/// @param problems the errors of the partitions that could not be read
 record SearchResult(
         FoundRecords found,
         SortedMap<Integer, Long> next,

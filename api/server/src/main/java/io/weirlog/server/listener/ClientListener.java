@@ -5,7 +5,7 @@ import java.time.Duration;
 /// An open port that serves clients in one protocol. It rejects or holds requests until [#serve] is called. It is bound
 /// earlier because the port number must be known before the broker is in service.
 public interface ClientListener {
-    /// The port that it is bound to.
+    /// Returns the listener's bound port.
     int port();
 
     /// Starts accepting requests.

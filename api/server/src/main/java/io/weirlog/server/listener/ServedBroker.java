@@ -60,7 +60,7 @@ public record ServedBroker(
         return dependencies.tls().listener(listener);
     }
 
-    /// Says how long a client's next request has to wait.
+    /// Returns how long a client's next request has to wait.
     public Throttle throttle() {
         return bounds.throttle();
     }

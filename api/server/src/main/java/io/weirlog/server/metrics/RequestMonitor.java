@@ -99,7 +99,7 @@ public final class RequestMonitor implements AutoCloseable {
 
     /// Measures an append to a partition that this broker leads, from now until `then` has handled its result.
     ///
-    /// @param peer who sent it, if it is not part of a gRPC call
+    /// @param peer the sender, if the append is not part of a gRPC call
     public Consumer<AppendResult> append(
             String topic, TopicPartition id, Optional<ClientIdentity> peer, Consumer<AppendResult> then) {
         return new AppendTimes(this, topic, id, RequestOrigin.currentOr(peer), then);

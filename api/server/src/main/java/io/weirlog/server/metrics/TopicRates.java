@@ -29,7 +29,7 @@ public final class TopicRates implements AutoCloseable {
     /// Rates per second.
     public record Rates(double recordsWritten, double bytesWritten, double bytesRead) {}
 
-    /// @param timers for short tasks
+    /// @param timers runs short tasks
     public TopicRates(ReplicaManager partitions, ScheduledExecutorService timers) {
         this.partitions = partitions;
         sample();

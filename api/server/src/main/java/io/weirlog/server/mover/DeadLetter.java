@@ -27,7 +27,7 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
     private static final Set<String> ORIGIN =
             Set.of(PREFIX + "topic", PREFIX + "partition", PREFIX + "offset", PREFIX + "timestamp");
 
-    /// @param topic from which the job was read
+    /// @param topic the topic from which the job was read
     static DeadLetter of(QueueReply.DyingRange dying, String topic, ConsumedRecord job) {
         // A kicked job keeps its first origin. Other headers with the prefix go, so they neither pile up nor mislead.
         boolean wasKicked = topic.equals(dying.deadTopic());

@@ -37,7 +37,7 @@ final class Targets {
     /// A partition is avoided this many times as long as its failure took, which bounds its share of a mover's time.
     private static final int AVOIDED_FACTOR = 6;
     private static final Duration REMEMBERED_MAX = Duration.ofMinutes(2);
-    /// What a codec's frame may add to a batch.
+    /// The maximum overhead that a compression frame adds to a batch.
     private static final int FRAME_BYTES_MAX = 128;
 
     private final TopicLookup topics;

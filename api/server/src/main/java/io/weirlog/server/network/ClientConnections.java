@@ -41,7 +41,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     /// Limits the refused connections that stay open, since they cost as much as accepted ones.
     private static final int TOLD_MAX = 64;
 
-    /// For about 2,000 calls, or 500 of the largest messages of a Kafka login.
+    /// This memory suffices for about 2,000 calls, or 500 of the largest messages of a Kafka login.
     private static final long LOGIN_MEMORY_BYTES = 32L << 20;
 
     /// Enough for a handshake, a call and its refusal.

@@ -39,7 +39,7 @@ public final class ClientThreads implements AutoCloseable {
                 .workerEventLoopGroup(serving);
     }
 
-    /// For a port that speaks another protocol than gRPC.
+    /// Returns a bootstrap for a port whose protocol is not gRPC.
     public synchronized ServerBootstrap bootstrap() {
         var threads = sending.orElseGet(() -> threads("weirlog-sender", DEFAULT_COUNT));
         sending = Optional.of(threads);

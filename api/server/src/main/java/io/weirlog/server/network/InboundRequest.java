@@ -58,7 +58,7 @@ public final class InboundRequest extends ServerStreamTracer {
     private long endedNanos;
     private boolean answerHeld;
     private long heldNanos;
-    /// Also set on another thread.
+    /// Another thread also sets this field.
     private volatile boolean oneMessage;
 
     private volatile boolean compressed;
@@ -142,7 +142,7 @@ public final class InboundRequest extends ServerStreamTracer {
         return ServerProblems.invalidRequest("a request without a login may have " + OPEN_BYTES_MAX + " bytes");
     }
 
-    /// Until the turn, counts the call's bytes as the turn's memory instead of the connection's. Any thread.
+    /// Until the turn, counts the call's bytes as the turn's memory instead of the connection's. Thread-safe.
     public void park(Turn turn) {
         var budget = new Budget(turn.memory(), () -> ServerProblems.quotaExceeded(turn.quota(), turn.expectedWait()));
         connection.execute(() -> {

@@ -68,7 +68,7 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
         this.logins = logins;
     }
 
-    /// To be called for each connection before it is read from.
+    /// Must be called for each connection before it is read from.
     ///
     /// @param hasPlace false if it was refused
     public void connected(Channel channel, ClientIdentity client, boolean hasPlace) {
@@ -87,7 +87,7 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
         };
     }
 
-    /// To be called before the connection gets its first frame.
+    /// Must be called before the connection gets its first frame.
     ///
     /// @param port the name of the listener that accepted the connection
     public void watch(Http2ConnectionHandler connection, String port) {

@@ -282,7 +282,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         }
         for (var stream : late) {
             if (Objects.requireNonNull(request(stream)).isEnded()) {
-                // Its answer was sent long ago, and the client keeps its own side open.
+                // The stream's response was sent long ago, and the client keeps its own side open.
                 var _ = handler.resetStream(context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
             } else {
                 end(

@@ -37,7 +37,7 @@ public final class RequestDecoder {
 
     private final long messagesMax;
 
-    /// @param heapBytesMax of this process
+    /// @param heapBytesMax the maximum heap of this process
     public RequestDecoder(long heapBytesMax) {
         this.messagesMax = Math.max(MESSAGES_MIN, heapBytesMax / HEAP_BYTES_PER_MESSAGE);
     }

@@ -25,7 +25,7 @@ final class SliceBuffer extends CompositeByteBuf {
     private LogSlice slice;
     private ByteBuf memory = Unpooled.EMPTY_BUFFER;
 
-    /// Takes its own share of the slice.
+    /// Retains its own reference to the slice.
     SliceBuffer(LogSlice source, ClientSocket channel, Duration fileHeldMax) {
         super(channel.alloc(), false, 1);
         this.channel = channel;

@@ -24,13 +24,13 @@ final class ClientListeners implements AutoCloseable {
 
     private record Open(String name, Endpoint endpoint, ClientListener listener) {}
 
-    /// @param name of the endpoint in the broker's registration
+    /// @param name the name of the endpoint in the broker's registration
     /// @param endpoint the address advertised to clients
     synchronized void opened(String name, Endpoint endpoint, ClientListener listener) {
         open.add(new Open(name, endpoint, listener));
     }
 
-    /// Where clients reach the broker, by the listeners' names.
+    /// Returns the advertised endpoints by listener name.
     synchronized Map<String, Endpoint> endpoints() {
         var endpoints = new LinkedHashMap<String, Endpoint>();
         open.forEach(one -> endpoints.put(one.name(), one.endpoint()));

@@ -78,7 +78,7 @@ final class ClientPorts implements AutoCloseable {
             RequestMemory appends) {}
 
     /// @param executor runs blocking tasks
-    /// @param timers for short tasks
+    /// @param timers runs short tasks
     record Dependencies(
             ExecutorService executor,
             ScheduledExecutorService timers,
@@ -231,7 +231,7 @@ final class ClientPorts implements AutoCloseable {
         return grpc.port();
     }
 
-    /// Where clients reach this broker, by the listeners' names.
+    /// Returns the advertised endpoints by listener name.
     Map<String, Endpoint> endpoints() {
         return listeners.endpoints();
     }

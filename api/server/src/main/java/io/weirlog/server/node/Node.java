@@ -313,7 +313,7 @@ public final class Node implements AutoCloseable {
                 .orElseGet(() -> new Endpoint(internalName(), internal.port()).toString());
     }
 
-    /// Where the clients of a listener reach the node, "host:port"; empty if it has no listener of that name.
+    /// Returns a listener's advertised "host:port", or empty if the node has no such listener.
     public Optional<String> address(String listener) {
         return broker.flatMap(part -> part.endpoint(listener)).map(Endpoint::toString);
     }

@@ -287,10 +287,10 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         }
     }
 
-    /// Registers this controller even if the local metadata already list it. A controller that rejoins replays the log
-    /// from before its removal, so that entry may be stale.
+    /// Registers this controller even if the local metadata already list it. A controller that rejoins replays the
+    /// log from before its removal, so that entry may be stale.
     ///
-    /// @param endpoints by which other nodes reach it
+    /// @param endpoints the controller's addresses for other nodes
     void register(Map<String, Endpoint> endpoints) throws NodeStartException {
         var incarnation = UUID.randomUUID();
         while (true) {

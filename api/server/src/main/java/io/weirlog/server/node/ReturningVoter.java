@@ -74,8 +74,8 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
         return List.copyOf(answers);
     }
 
-    /// Has the quorum remove this voter, which must not vote without its log. If that fails, the start later waits for
-    /// an operator, as after the loss of a disk.
+    /// Asks the quorum to remove this voter, which must not vote without its log. If that fails, the start later
+    /// waits for an operator, as after the loss of a disk.
     void leave() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + LEAVE_MAX.toNanos();
         while (others.stream().noneMatch(this::hasLeft) && System.nanoTime() - deadlineNanos < 0) {

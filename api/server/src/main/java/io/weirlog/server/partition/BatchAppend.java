@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param imported whether the batch keeps the offsets that it had in another log, from `expectedBaseOffset` on
 /// @param deadlineNanos on the clock of [System#nanoTime]: when to answer at the latest
 /// @param peer the client whose share of the request memory is charged; empty if none is
-/// @param transactionalId of the producer, if the batch belongs to a transaction
+/// @param transactionalId the id of the producer, if the batch belongs to a transaction
 /// @param joins whether the append adds the partition to the transaction; otherwise it must have been added already
 /// @param startsAnywhere see [io.weirlog.replication.append.AppendCommand#startsAnywhere]
 public record BatchAppend(

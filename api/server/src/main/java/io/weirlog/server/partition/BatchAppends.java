@@ -150,7 +150,7 @@ public final class BatchAppends {
         record Refused(AppendRefusal refusal) implements Admission {}
     }
 
-    /// Takes memory for a batch and checks it. Without memory it is refused.
+    /// Reserves memory for a batch and validates it. The batch is refused if no memory is free.
     public Admission admit(BatchAppend append) {
         var full = memory.tryAcquire(append.peer(), append.batch().length())
                 .limit()

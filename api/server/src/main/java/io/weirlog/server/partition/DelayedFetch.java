@@ -60,10 +60,10 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
     /// Returns the executor that reads again after a wait.
     protected abstract Executor reader(List<T> found);
 
-    /// Takes the results over, unless it throws.
+    /// Takes ownership of the results, unless it throws.
     protected abstract void answer(List<T> found);
 
-    /// Replaces [#answer] after a fault.
+    /// Called instead of [#answer] when the fetch fails.
     protected abstract void fail(Throwable failure);
 
     /// Starts with a read on the caller's thread.

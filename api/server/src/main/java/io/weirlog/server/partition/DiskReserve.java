@@ -55,7 +55,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         final Path folder;
         final FillForecast forecast = new FillForecast();
         volatile boolean full;
-        /// Empty if it was full at the first look.
+        /// When the disk became full; empty if it was already full at the first measurement.
         volatile Optional<Instant> fullSince = Optional.empty();
         volatile boolean measured;
         volatile boolean nearlyExhausted;
@@ -75,7 +75,7 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
     /// Measures the free space now, and then periodically until it is closed.
     ///
     /// @param folders the data directories
-    /// @param usableBytes of the disk under a folder
+    /// @param usableBytes returns the free space of the disk under a folder
     public DiskReserve(
             List<Path> folders, long reserveBytes, MeterRegistry registry, ToLongFunction<Path> usableBytes) {
         this.reserveBytes = reserveBytes;
@@ -161,10 +161,10 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         return full;
     }
 
-    /// How much is left for a data directory.
+    /// The free space of a data directory.
     ///
     /// @param usableBytes what this process may still write to its disk, the reserve included
-    /// @param hoursToFull until only the reserve is left; infinite if the disk does not fill
+    /// @param hoursToFull the hours until only the reserve is left; infinite if the disk does not fill
     /// @param full whether appends are refused
     public record Room(Path folder, long usableBytes, double hoursToFull, boolean full) {}
 

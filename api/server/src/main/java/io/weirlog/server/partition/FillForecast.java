@@ -14,7 +14,7 @@ final class FillForecast {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private Sample latest = new Sample(0, 0);
 
-    /// @param freeBytes what is left until the disk counts as full
+    /// @param freeBytes the space left until the disk counts as full
     void measured(long nowMillis, long freeBytes) {
         latest = new Sample(nowMillis, freeBytes);
         if (samples.isEmpty() || nowMillis - samples.getLast().atMillis >= SAMPLE_MILLIS) {
@@ -25,7 +25,7 @@ final class FillForecast {
         }
     }
 
-    /// 0 if it is full; infinite if it does not fill.
+    /// Returns the hours until the disk is full: 0 if it is full already, and infinity if it is not filling up.
     double hours() {
         if (latest.freeBytes <= 0) {
             return 0;

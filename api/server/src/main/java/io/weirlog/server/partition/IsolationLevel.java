@@ -2,7 +2,7 @@ package io.weirlog.server.partition;
 
 import io.weirlog.v1.Isolation;
 
-/// What a reader sees of transactions.
+/// A consumer's isolation level for transactions.
 public enum IsolationLevel {
     /// Everything below the high watermark.
     READ_UNCOMMITTED,

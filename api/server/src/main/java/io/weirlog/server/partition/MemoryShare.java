@@ -12,7 +12,7 @@ public final class MemoryShare {
     private final long bytes;
     private final AtomicInteger outstanding;
 
-    /// @param peer for whom it was taken
+    /// @param peer the client to which the memory is charged
     public MemoryShare(RequestMemory memory, Optional<ClientIdentity> peer, long bytes, int results) {
         this.memory = memory;
         this.peer = peer;

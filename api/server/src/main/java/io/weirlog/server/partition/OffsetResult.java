@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 
 /// The result of an offset lookup.
 public sealed interface OffsetResult {
-    /// @param timestampMillis of the record, where it was found by its time
-    /// @param epoch the one that was found for [OffsetQuery.EndOfEpoch]; else that of the record or the leader.
+    /// @param timestampMillis the record's timestamp, for a lookup by time
+    /// @param epoch the epoch that was found for [OffsetQuery.EndOfEpoch]; else that of the record or the leader.
     ///     Empty if only the archive's store has it
     record Found(Offset offset, OptionalLong timestampMillis, Optional<LeaderEpoch> epoch) implements OffsetResult {
         public Found(Offset offset, OptionalLong timestampMillis, LeaderEpoch epoch) {

@@ -3,7 +3,7 @@ package io.weirlog.server.partition;
 import io.weirlog.common.TopicPartition;
 import java.util.concurrent.CompletableFuture;
 
-/// Says whether a transaction is open, before its first batch in a partition is appended. Thread-safe.
+/// Checks whether a transaction is open, before its first batch in a partition is appended. Thread-safe.
 public interface OpenTransactions {
     /// Reports every transaction as not open.
     OpenTransactions NONE = (_, _, _, _, _) -> CompletableFuture.completedFuture(new Confirmation.NotOpen());

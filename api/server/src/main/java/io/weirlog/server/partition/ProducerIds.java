@@ -42,7 +42,7 @@ public final class ProducerIds {
 
     /// The unused part of a block, with at least one id.
     ///
-    /// @param index of the metadata that gave it
+    /// @param index the metadata index at which the block was allocated
     private record Block(long first, long end, long index) {}
 
     /// Signals that no producer id is available right now.

@@ -154,7 +154,7 @@ public final class RecordCodec {
         return header.build();
     }
 
-    /// Without a copy: the memory is the reader's own and is not written again.
+    /// Wraps the buffer without copying, because the reader owns it and never changes it.
     private static ByteString bytes(ByteBuffer memory) {
         return UnsafeByteOperations.unsafeWrap(memory);
     }

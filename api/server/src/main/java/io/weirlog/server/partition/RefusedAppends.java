@@ -22,8 +22,8 @@ public final class RefusedAppends {
 
     private record Noted(long count, long firstMillis, long lastMillis, AppendResult last) {}
 
-    /// @param count since `first`
-    /// @param reason of the last one, an [ErrorReason] without its prefix
+    /// @param count the number of refusals since `first`
+    /// @param reason the last refusal's reason, an [ErrorReason] without its prefix
     /// @param message the error message that the client got
     public record Refusals(long count, Instant first, Instant last, String reason, String message) {}
 

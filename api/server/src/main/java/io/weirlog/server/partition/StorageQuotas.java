@@ -29,7 +29,7 @@ public final class StorageQuotas {
         full = List.copyOf(newFull);
     }
 
-    /// In the order of their prefixes.
+    /// Returns the exhausted quotas, sorted by prefix.
     public List<Full> full() {
         return full;
     }

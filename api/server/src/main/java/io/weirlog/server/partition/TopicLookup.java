@@ -237,7 +237,7 @@ public final class TopicLookup {
                 .orElseGet(() -> ServerProblems.opening(topic, id.partition()));
     }
 
-    /// Where clients reach that broker through the listener of that name; empty if it has none.
+    /// Returns a broker's endpoint for a listener, or empty if it has none.
     public Optional<Endpoint> endpoint(BrokerId id, String listener) {
         return image().broker(id).map(broker -> broker.endpoints().get(listener));
     }

@@ -30,7 +30,7 @@ public final class MetadataPropagation {
 
     /// Completes when all unfenced brokers have applied the metadata up to that index, or after two seconds.
     ///
-    /// @param metadataIndex that this broker has reached
+    /// @param metadataIndex an index that this broker has reached
     public CompletableFuture<?> reached(long metadataIndex) {
         return fanOut.ask(
                 feed.image(),

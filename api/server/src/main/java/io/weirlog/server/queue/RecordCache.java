@@ -40,7 +40,7 @@ final class RecordCache {
         this.nanoTime = nanoTime;
     }
 
-    /// @param epoch of the wanted record
+    /// @param epoch the leader epoch of the wanted record
     synchronized Optional<RecordChunk> find(TopicPartition partition, long offset, LeaderEpoch epoch) {
         evict();
         var entries = byPartition.get(partition);

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public final class ConnectionQuotas {
     private final Supplier<CapacityQuotas> quotas;
     private final UserMeters meters;
-    /// By user, then by the key of the connection. The lock is taken once for each connection and user.
+    /// The connection slots, keyed by user and then by connection. The lock is taken once for each connection and user.
     private final Map<String, Map<Object, Place>> places = new HashMap<>();
 
     /// One connection of one user.
@@ -41,7 +41,8 @@ public final class ConnectionQuotas {
         this.meters = meters;
     }
 
-    /// Takes a place of the client's user. Callers with equal keys share one place, until the last one leaves.
+    /// Reserves a connection slot for the client's user. Callers with equal keys share one slot, until the last one
+    /// leaves.
     public synchronized Admission admit(ClientIdentity client, Object connection) {
         var user = client.principalName();
         var held = places.computeIfAbsent(user, _ -> new HashMap<>());

@@ -29,7 +29,7 @@ final class QuotaTable {
     private record Limits(Set<Precedence> kinds, Map<QuotaEntity, Double> byEntity) {}
 
     /// @param counted the entity whose clients share the limit
-    /// @param value in the unit of its key
+    /// @param value the limit in the unit of its key
     /// @param ofEachClientId whether the limit applies separately to every client id
     record Limit(QuotaEntity counted, double value, boolean ofEachClientId) {}
 

@@ -60,7 +60,7 @@ final class Rate {
         }
     }
 
-    /// Returns the nanoseconds that pay for a use.
+    /// Returns the nanoseconds that an amount takes at this rate.
     long cost(long amount) {
         return (long) Math.clamp(Math.ceil(amount * nanosPerUnit), (double) -DEBT_NANOS_MAX, (double) DEBT_NANOS_MAX);
     }

@@ -85,7 +85,7 @@ public final class Relay implements AutoCloseable {
         meters.bytes(rpc, bytes);
     }
 
-    /// For short tasks that do not block.
+    /// Returns the scheduler for short tasks that do not block.
     public ScheduledExecutorService timers() {
         return timers;
     }

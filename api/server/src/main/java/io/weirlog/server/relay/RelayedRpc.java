@@ -15,7 +15,7 @@ public enum RelayedRpc {
     /// Counted separately because transaction calls wait for markers.
     TRANSACTION_MARKERS,
     QUEUES,
-    /// Takes that wait for jobs. They must leave room for settlements.
+    /// `Take` calls that wait for jobs. They must leave room for settlements.
     QUEUE_WAITS,
     /// Counted separately because queue calls wait for offers.
     QUEUE_OFFERS;

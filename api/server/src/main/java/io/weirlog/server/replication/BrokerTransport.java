@@ -107,12 +107,12 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
     private record Nowhere() implements Outbound<ToLeader> {
         @Override
         public void send(List<ToLeader> messages) {
-            // The link has been told that the stream ended.
+            // The link already knows that the stream ended.
         }
 
         @Override
         public void close(String why) {
-            // It never was open.
+            // The stream was never opened.
         }
     }
 }

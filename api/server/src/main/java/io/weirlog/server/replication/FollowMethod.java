@@ -20,7 +20,7 @@ final class FollowMethod {
             FollowBatches.BATCHES_FIELD_NUMBER,
             response -> List.of(response.getBatches()));
 
-    /// For transports that have a message in one piece of memory.
+    /// The marshaller for transports that deliver each message in one buffer.
     static final FramedMarshaller<FollowResponse> RESPONSES = new FramedMarshaller<>(LAYOUT, BufferSource.HEAP);
 
     private FollowMethod() {}

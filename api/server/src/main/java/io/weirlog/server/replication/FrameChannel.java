@@ -117,7 +117,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
 
     /// Lets the reading thread run the work that the messages trigger.
     private static final class Turns extends ChannelInboundHandlerAdapter {
-        /// After a longer turn the answers go at once: each further read may wait for the disk again.
+        /// After a longer turn the answers are sent immediately, because each further read may wait for the disk again.
         private static final long QUICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
         @Override
@@ -148,7 +148,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         outgoing.add(frame);
     }
 
-    /// Has the connection's thread write the frames queued by [#send].
+    /// Makes the connection's thread write the frames queued by [#send].
     void flush() {
         var open = connection;
         if (ended) {

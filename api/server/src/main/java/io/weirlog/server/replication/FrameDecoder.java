@@ -32,7 +32,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     /// Returns the allocator of receive buffers. It must be installed before the first read.
     ///
-    /// @param usual for all but large frames
+    /// @param usual the allocator for all but large frames
     RecvByteBufAllocator memory(RecvByteBufAllocator usual) {
         return new FrameMemory(usual, () -> frame);
     }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /// Records the generations of a broker's data directories in the metadata.
 ///
-/// @param epoch of the broker's registration
+/// @param epoch the epoch of the broker's registration
 /// @param directoryIds the directory ids, keyed by the path that holds their partitions
 /// @param image returns the newest metadata that this node has
 public record MetadataGenerations(

@@ -39,7 +39,7 @@ public final class RepairMessages {
         return ranges.stream().map(RepairMessages::span).toList();
     }
 
-    /// Empty if it has no offsets, or negative ones.
+    /// Returns empty if the span is empty or has negative offsets.
     public static Optional<OffsetRange> range(OffsetSpan span) {
         return span.getFrom() >= 0 && span.getFrom() < span.getTo()
                 ? Optional.of(OffsetRange.of(span.getFrom(), span.getTo()))
@@ -58,7 +58,7 @@ public final class RepairMessages {
                 .setMayBeCleaned(request.mayBeCleaned());
     }
 
-    /// Empty if it is invalid.
+    /// Returns empty if the message is invalid.
     public static Optional<RepairRequest> read(ReadForRepairRequest message) {
         return range(message.getOffsets())
                 .filter(_ -> message.getLeaderEpoch() >= 0)

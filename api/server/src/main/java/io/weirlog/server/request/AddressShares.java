@@ -19,7 +19,7 @@ public final class AddressShares {
         this.shareMax = shareMax;
     }
 
-    /// An address that already holds more keeps it.
+    /// Changes the limit. An address that already holds more keeps its amount.
     public void setShareMax(long amount) {
         shareMax = amount;
     }
@@ -60,7 +60,7 @@ public final class AddressShares {
                 .isPresent();
     }
 
-    /// Gives back what was taken.
+    /// Releases an amount from the address's share.
     public void giveBack(Optional<ClientIdentity> client, long amount) {
         address(client)
                 .ifPresent(address -> held.computeIfPresent(

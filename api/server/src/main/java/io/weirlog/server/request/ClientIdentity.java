@@ -27,7 +27,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         /// An unauthenticated client.
         record Anonymous() implements Principal {}
 
-        /// @param subject of the certificate that TLS has verified (RFC 2253)
+        /// @param subject the subject of the certificate that TLS has verified (RFC 2253)
         record Certificate(String subject) implements Principal {}
 
         /// A user authenticated by a password, a token, or a certificate that maps to a user.
@@ -111,7 +111,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         };
     }
 
-    /// Returns whether it has presented the token in `auth.admin.token.file` to this node.
+    /// Returns whether the client has presented the token in `auth.admin.token.file` to this node.
     public boolean hasAdminToken() {
         return principal instanceof Principal.User user && user.method() == LoginMethod.ADMIN_TOKEN;
     }
@@ -161,7 +161,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
                 .orElse("this process");
     }
 
-    /// For logs: its address, and what else is known.
+    /// Formats the client's address and known names for logs.
     @Override
     public String toString() {
         var text = new StringBuilder(peer());

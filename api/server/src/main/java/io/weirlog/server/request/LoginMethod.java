@@ -2,17 +2,18 @@ package io.weirlog.server.request;
 
 /// How a user has logged in. It decides whether the user may change their own credentials.
 public enum LoginMethod {
-    /// By the password, in plain text or by SCRAM, or by a session token in its first minute.
+    /// The client authenticated by the password, in plain text or by SCRAM, or by a session token in its first minute.
     PASSWORD,
-    /// By an older session token, or by any session token at the Kafka port.
+    /// The client authenticated by an older session token, or by any session token at the Kafka port.
     SESSION,
-    /// By a token that the metadata hold.
+    /// The client authenticated by a token that the metadata hold.
     TOKEN,
-    /// By the token in `auth.admin.token.file`. The rights of a super user come from this method, not from the name.
+    /// The client authenticated by the token in `auth.admin.token.file`. The rights of a super user come from this
+    /// method, not from the name.
     ADMIN_TOKEN,
-    /// By a token of an OpenID provider.
+    /// The client authenticated by a token of an OpenID provider.
     OPENID,
     CERTIFICATE,
-    /// At another broker, which has also authorized the request.
+    /// The client authenticated at another broker, which has also authorized the request.
     FORWARDED
 }

@@ -228,7 +228,7 @@ public final class RequestOrigin {
         return mayWait;
     }
 
-    /// As [Throttle#take].
+    /// See [Throttle#take].
     public Turn take(List<Throttle.Use> uses) {
         return throttle.take(client, uses);
     }
@@ -248,24 +248,24 @@ public final class RequestOrigin {
         return throttle.limits(client, key);
     }
 
-    /// As [Throttle#atOnce].
+    /// See [Throttle#atOnce].
     public long atOnce(QuotaKey key) {
         return throttle.atOnce(client, key);
     }
 
-    /// As [Throttle#charge].
+    /// See [Throttle#charge].
     public Duration charge(QuotaKey key, long amount) {
         return throttle.charge(client, key, amount);
     }
 
-    /// As [Throttle#adjust].
+    /// See [Throttle#adjust].
     public void adjust(QuotaKey key, long amount) {
         if (amount != 0) {
             throttle.adjust(client, key, amount);
         }
     }
 
-    /// As [Throttle#admit].
+    /// See [Throttle#admit].
     public Duration admit(QuotaKey key, long amount) {
         return throttle.admit(client, key, amount);
     }

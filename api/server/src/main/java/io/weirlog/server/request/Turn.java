@@ -20,7 +20,7 @@ public record Turn(
         return granted.isDone() && !granted.isCompletedExceptionally();
     }
 
-    /// Gives up the place. Returns false if the wait has ended already.
+    /// Leaves the queue. Returns false if the wait has already ended.
     public boolean withdraw() {
         return !granted.isDone() && granted.cancel(false);
     }

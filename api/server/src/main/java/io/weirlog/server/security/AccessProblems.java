@@ -67,7 +67,7 @@ public final class AccessProblems {
                         + " belongs to another user, a transactional id or a `client_id`: ask for a new one");
     }
 
-    /// Says why an append outside a transaction needs the right to a transactional id.
+    /// Explains why an append outside a transaction needs the right to a transactional id.
     static Problem chosenName(ClientIdentity client, String name) {
         var need = RequiredPermission.transactionalId(Operation.WRITE, name);
         return problem(client, need).toBuilder()

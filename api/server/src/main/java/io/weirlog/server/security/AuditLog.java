@@ -71,7 +71,7 @@ public final class AuditLog implements AutoCloseable {
 
     private final Clock clock;
     private final AuditShares shares = new AuditShares();
-    /// Has no thread before [#start].
+    /// The timer has no thread until [#start] is called.
     private final ScheduledExecutorService timer = Timers.named("weirlog-audit");
 
     public AuditLog(Clock clock) {
@@ -89,7 +89,7 @@ public final class AuditLog implements AutoCloseable {
 
     /// Records a missing right. The clients of one user share its line.
     ///
-    /// @param outcome `refused`, or `observed` if it was allowed all the same
+    /// @param outcome `refused`, or `observed` if the operation was still allowed
     void missingRight(ClientIdentity client, String what, String outcome) {
         merge(new AuditShare.Key(Kind.MISSING_RIGHT, INTERVAL, List.of(what)), refusal(client, what, outcome, ""));
     }

@@ -27,7 +27,7 @@ final class AuditShare {
     private final String user;
     private final int parts;
     private final Map<Kind, AuditBudget> budgets = new EnumMap<>(Kind.class);
-    /// By method.
+    /// The reserved budget of each method.
     private final Map<String, AuditBudget> reserves = new HashMap<>();
     /// Ordered by when each entry was last written, so that repeated events take turns.
     private final LinkedHashMap<Key, Merged> merged = new LinkedHashMap<>();

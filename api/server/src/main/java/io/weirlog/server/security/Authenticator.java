@@ -27,7 +27,8 @@ public interface Authenticator {
 
     /// The result of a SCRAM exchange.
     ///
-    /// @param clientKey that the client has proved to know (RFC 5802 section 3). The metadata hold only its hash.
+    /// @param clientKey the key that the client has proved to know (RFC 5802 section 3). The metadata hold only its
+    ///     hash.
     record ScramProof(String user, ScramMechanism mechanism, SecretBytes clientKey) {
         SecretBytes storedKey() {
             return SecretBytes.of(new ScramKeys(mechanism.keyBytes()).hash(clientKey.toByteArray()));

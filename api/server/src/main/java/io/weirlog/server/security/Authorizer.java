@@ -85,7 +85,7 @@ public interface Authorizer {
 
     /// Records a successful login.
     ///
-    /// @param client as it is known after the login; nothing is recorded unless it is a user
+    /// @param client the client's identity after the login; nothing is recorded unless it is a user
     default void loggedIn(ClientIdentity client) {}
 
     /// Records a login that was refused, for ports whose clients log in by an exchange.
@@ -96,8 +96,8 @@ public interface Authorizer {
 
     /// Records a change that no gRPC call has made.
     ///
-    /// @param call the gRPC method that does the same
-    /// @param request as that method takes it
+    /// @param call the gRPC method that makes the same change
+    /// @param request the change as that method's request
     default void changed(ClientIdentity client, String call, Message request, Status outcome) {}
 
     /// As [#changed], for a change that programs repeat all day: once a minute for each client, subject and outcome.

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /// The permissions that rules cannot change: super users may do everything, and only they may read internal topics.
 ///
-/// @param superUsers of this broker's configuration
+/// @param superUsers the super users of this broker's configuration
 /// @param hasAdminToken whether `auth.admin.token.file` is set
 public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplier<MetadataImage> metadata) {
     /// Version 0.2.0, which runs below this level, makes a super user of every login named `admin`.

@@ -28,7 +28,7 @@ interface IssuerKeys {
                 : new KeySetCache(config.issuer(), new ProviderClient(config, ProviderClient.TIMEOUT)::keys, clock);
     }
 
-    /// @param source of the text, for the message
+    /// @param source the text's origin, for the error message
     static List<JsonWebKey> parse(String json, Object source) throws IOException {
         try {
             return new JsonWebKeySet(json).getJsonWebKeys();

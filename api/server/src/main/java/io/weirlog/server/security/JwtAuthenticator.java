@@ -64,7 +64,7 @@ final class JwtAuthenticator {
 
     /// Returns the cached login if the token was verified recently and has not expired.
     ///
-    /// @param hash of the token
+    /// @param hash the hash of the token
     Optional<Login> remembered(String hash) throws LoginRefused {
         var now = clock.instant();
         var known = verified.get(hash)

@@ -50,7 +50,7 @@ public final class ProducerOwners {
             return (id >>> numberBits) & mask(markBits);
         }
 
-        /// All brokers must agree on it, in all versions. The Java language defines a string's hash.
+        /// All brokers must agree on this value, in all versions. The Java language defines a string's hash.
         long markOf(String user) {
             return 1 + Math.floorMod(user.hashCode(), mask(markBits));
         }

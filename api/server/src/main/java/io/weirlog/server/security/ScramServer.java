@@ -37,8 +37,8 @@ final class ScramServer implements Authenticator.ScramExchange {
     private boolean over;
     private Optional<ScramProof> proof = Optional.empty();
 
-    /// @param header that the final message has to repeat
-    /// @param messages the first two of the exchange, without the header
+    /// @param header the header that the final message has to repeat
+    /// @param messages the first two messages of the exchange, without the header
     private record Begun(String user, Known known, String header, String clientNonce, String nonce, String messages) {
         /// librdkafka before 2.6.1 repeats the client nonce before the combined nonce, which Kafka before 4.0 accepts.
         private boolean isNonce(String last) {

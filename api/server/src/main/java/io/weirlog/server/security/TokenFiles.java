@@ -90,7 +90,7 @@ public final class TokenFiles implements AutoCloseable {
                 .isPresent();
     }
 
-    /// Takes changed tokens into use. A file that cannot be used leaves its former token in force.
+    /// Reloads changed tokens. If a file is unusable, its previous token stays valid.
     synchronized void reload() {
         var files = files();
         var hashes = files.stream().map(TokenFile::readAgain).toList();

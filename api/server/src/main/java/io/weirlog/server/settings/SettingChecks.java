@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class SettingChecks {
     private static final int KEYS_MAX = 100;
 
-    /// @param usableBytes of the disk under a directory; 0 if it has failed
+    /// @param usableBytes returns the free space of the disk under a directory; 0 if it has failed
     /// @param openFilesMax empty if it is unknown
     public record Machine(ToLongFunction<Path> usableBytes, Supplier<OptionalLong> openFilesMax) {}
 

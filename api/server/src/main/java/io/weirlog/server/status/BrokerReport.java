@@ -19,8 +19,8 @@ import java.util.Map;
 /// @param loadingSince how long ago the first of these partitions began to load
 /// @param directoriesSince when each directory became full or failed, keyed by its entry in those lists; some may be
 ///     missing
-/// @param replicas of the partitions asked for, and of some others that are out of service there, or whose appends are
-///     slow
+/// @param replicas the states of the partitions asked for, and of some others that are out of service there, or whose
+///     appends are slow
 /// @param advice for some of the failed directories
 public record BrokerReport(
         BrokerId broker,

@@ -39,9 +39,9 @@ final class FlushProgress {
         return List.copyOf(waiting.keySet());
     }
 
-    /// Takes one answer about a pending partition.
+    /// Records one answer about a pending partition.
     ///
-    /// @param archiveEnd of its committed head
+    /// @param archiveEnd the end offset of its committed head
     void polled(TopicPartition id, Optional<FlushedLog> report, Optional<Offset> archiveEnd, long nowMillis) {
         var wait = Objects.requireNonNull(waiting.get(id));
         report.ifPresent(log -> wait.end = Math.min(wait.end, log.getEndOffset()));

@@ -39,7 +39,7 @@ public final class LocalLoad implements AutoCloseable {
     /// Only the timer uses it.
     private Map<TopicPartition, Totals> sampled = Map.of();
 
-    /// In bytes per second.
+    /// Write and read rates in bytes per second.
     private record Rate(double written, double read) {
         Rate plus(Rate that) {
             return new Rate(written + that.written, read + that.read);
@@ -50,7 +50,7 @@ public final class LocalLoad implements AutoCloseable {
         }
     }
 
-    /// @param timers for short tasks
+    /// @param timers runs short tasks
     public LocalLoad(
             ReplicaManager partitions,
             DiskReserve reserve,

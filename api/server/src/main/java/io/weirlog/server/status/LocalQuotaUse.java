@@ -20,7 +20,8 @@ import java.util.function.Supplier;
 
 /// Measures this broker's contribution to the usage of capacity quotas. Thread-safe.
 public final class LocalQuotaUse {
-    /// In reports of connections it stands for the users without a limit of their own. No user can have this name.
+    /// In reports of connections this key stands for the users without a limit of their own. No user can have this
+    /// name.
     public static final String OTHER_USERS = "*";
 
     /// All brokers ask once a second. One measurement answers those that ask within this time.

@@ -31,7 +31,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Both ends of `ProbeLogs`, by which a recovery compares logs by their epochs and their content.
+/// The client and server sides of `ProbeLogs`, by which a recovery compares logs by their epochs and their content.
 public record LogProbes(NodeIdentity identity, BrokerFanOut brokers) {
     private static final Logger LOG = LoggerFactory.getLogger(LogProbes.class);
 

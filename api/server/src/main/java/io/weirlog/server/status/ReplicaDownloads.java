@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Both ends of `DescribeDownloads`, which shows whether the disks hold all that local retention keeps.
+/// The client and server sides of `DescribeDownloads`, which shows whether the disks hold all that local retention
+/// keeps.
 public record ReplicaDownloads(
         NodeIdentity identity, TopicLookup topics, BrokerFanOut fanOut, ReplicaManager partitions) {
     /// Blocks until all replicas of a topic are complete; otherwise returns what one of them lacks. An absent replica

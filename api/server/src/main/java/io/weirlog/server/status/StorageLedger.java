@@ -20,13 +20,13 @@ final class StorageLedger {
     static final long CONFIRM_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Map<BrokerId, Report> reports = new HashMap<>();
-    /// Since when the sums have been at or above their limits, by prefix.
+    /// The time at which each prefix's total reached its limit.
     private Map<String, Long> reachedNanos = Map.of();
     private Set<String> full = Set.of();
 
     private record Report(long metadataIndex, Map<String, Long> bytes) {}
 
-    /// @param bytes by prefix
+    /// @param bytes the stored bytes by topic prefix
     void report(BrokerId broker, long metadataIndex, Map<String, Long> bytes) {
         reports.put(broker, new Report(metadataIndex, Map.copyOf(bytes)));
     }

@@ -56,7 +56,7 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
     /// Only the metadata's thread uses it.
     private CapacityQuotas followed = CapacityQuotas.EMPTY;
 
-    /// @param timers for short tasks
+    /// @param timers runs short tasks
     public TopicQuotaMonitor(
             Supplier<MetadataImage> metadata,
             BrokerObservations observations,

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Both ends of `FlushUploads`, which makes leaders upload their last records now.
+/// The client and server sides of `FlushUploads`, which makes leaders upload their last records now.
 ///
 /// @param local absent without `archive.url`
 public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFanOut fanOut, Optional<Local> local) {

@@ -29,7 +29,7 @@ public record Vitals(
     public static final Vitals UNKNOWN = of(BrokerVitals.getDefaultInstance());
 
     /// @param hoursToFull infinite if the disk does not fill
-    /// @param largestTopics with their bytes there; empty while there is much room
+    /// @param largestTopics the sizes of the directory's largest topics; empty while there is much room
     /// @param strayBytes the size of the partition directories that were put aside
     public record Room(
             String directory,

@@ -105,7 +105,7 @@ public final class DevelopmentCa {
         return Pem.privateKey(key.getEncoded());
     }
 
-    /// For a node, which is both a server and a client of other nodes.
+    /// Issues a certificate for a node, which is both a server and a client of other nodes.
     ///
     /// @param hosts names and addresses at which it is reached
     public Issued node(String name, List<String> hosts, Validity validity) {

@@ -49,9 +49,9 @@ public final class NodeTls implements AutoCloseable {
     private final PlaintextConnections plaintext;
     private final MeterSet meters;
 
-    /// @param clients for gRPC, which negotiates HTTP/2 in the handshake
-    /// @param otherClients for other protocols
-    /// @param outgoingRaw for [RawStreams]
+    /// @param clients the TLS context for gRPC, which negotiates HTTP/2 in the handshake
+    /// @param otherClients the context for other protocols
+    /// @param outgoingRaw the context for [RawStreams]
     private record Active(
             NodeConfig.Tls config,
             TlsKeys keys,

@@ -15,7 +15,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class NodeTrust {
     private NodeTrust() {}
 
-    /// For a port, which reports failed handshakes itself.
+    /// Returns the trust manager for a port, which reports failed handshakes itself.
     static X509ExtendedTrustManager incoming(TlsKeys keys, List<IdentityPattern> nodes) {
         return keys.trustManager(certificate -> objection(certificate, nodes));
     }

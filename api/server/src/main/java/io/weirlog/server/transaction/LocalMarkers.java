@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class LocalMarkers {
     private final Log log;
 
-    /// Where markers go: see [io.weirlog.replication.ReplicaManager] for records, and
+    /// A destination for markers: see [io.weirlog.replication.ReplicaManager] for records, and
     /// [io.weirlog.server.grpc.group.GroupServices] for committed offsets.
     @FunctionalInterface
     public interface Log {

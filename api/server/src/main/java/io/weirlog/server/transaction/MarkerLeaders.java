@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Routes transaction markers to the leaders of their partitions.
 public interface MarkerLeaders {
-    /// Where a partition's marker has to go.
+    /// The destination of a partition's marker.
     sealed interface Place {
         record At(BrokerId leader) implements Place {}
 

@@ -35,7 +35,7 @@ public final class MarkerWriter {
     /// The maximum number of markers in one request.
     static final int MARKERS_MAX = 1_000;
     private static final Backoff BACKOFF = new Backoff(20, 1_000);
-    /// After so many attempts the coordinator learns which partitions lack the marker.
+    /// After this many attempts the coordinator learns which partitions lack the marker.
     private static final int ATTEMPTS_OVERDUE = 3;
     /// A warning is logged after this many failed attempts.
     private static final int ATTEMPTS_QUIET = 10;

@@ -96,7 +96,7 @@ public final class TransactionKind implements CoordinatorKind<TransactionRequest
                     TransactionRequest.Abort _,
                     TransactionRequest.Delete _,
                     TransactionRequest.Release _ -> true;
-            // Whoever writes the markers does not ask twice.
+            // The marker writer never repeats these requests.
             case TransactionRequest.TakeEndings _,
                     TransactionRequest.MarkersWritten _,
                     TransactionRequest.MarkersOverdue _,

@@ -20,7 +20,7 @@ public final class TransactionsTopic {
         return TOPIC.in(image);
     }
 
-    /// Where the transactional id is kept.
+    /// Returns the partition that stores a transactional id.
     public static TopicPartition partitionOf(String transactionalId, TopicImage topic) {
         return CoordinatorTopic.partitionOf(transactionalId, topic);
     }

@@ -47,7 +47,7 @@ final class WriteAttempt {
     private final Dependencies shared;
     private final AtomicWrites.Logs logs;
     private final Executor executor;
-    /// It is cancelled when the client is gone.
+    /// The call's context, which is cancelled when the client disconnects.
     private final Context call = Context.current();
     private final WritePlan plan;
     private final WriteKey key;

@@ -46,7 +46,7 @@ public final class WritePlans {
         record Wrong(Problem problem) implements Read {}
     }
 
-    /// The topics that it names.
+    /// Returns the topics that the request names.
     public static List<TopicLookup.Named> names(WriteRequest request) {
         return request.getRecordsList().stream()
                 .map(records -> new TopicLookup.Named(records.getTopic(), records.getTopicId(), partition(records)))

@@ -1,4 +1,4 @@
-/// What Ratis looks up by name.
+/// Classes that Ratis loads by name.
 @NullMarked
 package org.apache.ratis.metrics.impl;
 

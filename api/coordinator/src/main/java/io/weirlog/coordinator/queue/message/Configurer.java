@@ -35,7 +35,7 @@ public record Configurer(String user, Login login, List<String> roles, String ho
         return after.toBuilder().configurers(all).build();
     }
 
-    /// Makes this client answer for those of the topics that the queue has.
+    /// Makes this client the configurer of those given topics that the queue reads.
     public QueueSettings restoredIn(QueueSettings settings, List<String> topics) {
         var all = new TreeMap<>(settings.configurers());
         topics.stream().filter(settings.topics()::containsKey).forEach(topic -> all.put(topic, this));

@@ -52,7 +52,7 @@ public sealed interface Offer {
 
     /// Consecutive offsets, as a rule one batch.
     ///
-    /// @param bytes of all its records
+    /// @param bytes the size of all its records
     /// @param keyHashes one for each record if the demand asked for keys, with [#NO_KEY] for a record without one;
     ///     otherwise empty. The hashes are stored, so their function must never change.
     /// @param compactedBefore the offsets since the previous run that the log lacks

@@ -38,7 +38,7 @@ public record QueueDescription(
         MEMORY
     }
 
-    /// The unfinished records, each in one figure.
+    /// The counts of unfinished records. Each record is in exactly one.
     ///
     /// @param unread records after the cursor, as the leaders reported some seconds ago at most, and kicked letters
     /// @param ready open records that the next take can get
@@ -99,7 +99,7 @@ public record QueueDescription(
 
     public record Holder(String name, long leased) {}
 
-    /// @param offset of the open record that the others wait for; the machine knows only the hash of its key
+    /// @param offset the offset of the open record that the others wait for; the machine knows only the hash of its key
     public record HotKey(String topic, int partition, Offset offset, long blocked) {}
 
     /// The earliest timestamp among the partitions' first unfinished records. Kafka's clients write -1 for none.

@@ -6,10 +6,10 @@ public final class QueueLimits {
     public static final int HOLDER_CHARS_MAX = 100;
     /// A longer reason is cut.
     public static final int REASON_CHARS_MAX = 256;
-    /// For all keys and values of a queue's labels together.
+    /// The length limit for all keys and values of a queue's labels together.
     public static final int LABEL_CHARS_MAX = 4096;
 
-    /// For the names, addresses and claimed roles of a queue's configurers together.
+    /// The length limit for the names, addresses and claimed roles of a queue's configurers together.
     static final int CONFIGURER_CHARS_MAX = 65_536;
 
     public static final int TOPICS_MAX = 1000;
@@ -19,7 +19,7 @@ public final class QueueLimits {
     public static final int JOBS_MAX = 10_000;
     /// The limit applies to each queue separately.
     public static final int WAITING_TAKES_MAX = 10_000;
-    /// A longer wait ends after this time.
+    /// The upper limit on a take's wait.
     public static final long WAIT_MILLIS_MAX = 300_000;
 
     public static final long LEASE_MILLIS_MAX = 12 * 3_600_000L;

@@ -52,7 +52,7 @@ public sealed interface QueueRequest {
     ///
     /// @param others applies to all partitions that `starts` does not name, except those of the dead topic
     /// @param restores whether the positions come from a checkpoint, so that the records before them were finished
-    /// @param beginnings of a restore: where the queue began, if not at the start of the log
+    /// @param beginnings for a restore, where the queue began, if not at the start of the log
     record Seek(
             String queue,
             UUID request,
@@ -107,7 +107,7 @@ public sealed interface QueueRequest {
     record Take(String queue, UUID request, long call, String holder, List<Settlement> settlements, Wish wish)
             implements ToQueue {}
 
-    /// What a take asks for.
+    /// The limits and filters of a take.
     ///
     /// @param bytesMax is exceeded by the first record if necessary
     /// @param leaseMillis empty for the queue's setting

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 /// @param paused whether workers get no leases
 /// @param crashesMax a record dies when this many deliveries in a row have ended without a report; 0 for no limit
 /// @param jitter whether each backoff is shortened by up to a half
-/// @param configurers who answers for the dead letters of each topic; entries are made from feature level 4 on
+/// @param configurers the users whose rights authorize the dead letters of each topic; entries are made from feature
+///     level 4 on
 public record QueueSettings(
         Map<String, Integer> topics,
         Start start,

@@ -15,7 +15,7 @@ public record Totals(
 
     /// @param compaction also counts the holes that were left by skipping damaged records
     /// @param operator dropped singly, or with a topic that was removed from the queue
-    /// @param deletion of their topic
+    /// @param deletion records whose topic was deleted
     public record GoneBy(long retention, long compaction, long seek, long operator, long truncation, long deletion) {
         public static final GoneBy ZERO = new GoneBy(0, 0, 0, 0, 0, 0);
 
@@ -37,7 +37,7 @@ public record Totals(
 
     /// The jobs that have entered the queue; see `Books`.
     ///
-    /// @param repeated by a seek back
+    /// @param repeated jobs that a backward seek made ready again
     public record Intake(long put, long repeated, long kicked) {
         public static final Intake ZERO = new Intake(0, 0, 0);
 

@@ -55,7 +55,7 @@ public final class BrokerDirectory implements AutoCloseable {
         }
     }
 
-    /// Where a data directory has its partitions.
+    /// Returns the subdirectory that holds a data directory's partitions.
     public static Path partitionsIn(Path root) {
         return root.resolve("partitions");
     }
