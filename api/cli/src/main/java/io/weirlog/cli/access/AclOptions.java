@@ -35,7 +35,7 @@ public final class AclOptions {
             paramLabel = "ROLE",
             description = {
                 "A role, in place of USER.",
-                "To explain, it may be repeated and go with USER: the roles that the user's token claims."
+                "With `acl explain`: a role that the user's token claims; may be repeated."
             })
     private List<String> roles = List.of();
 

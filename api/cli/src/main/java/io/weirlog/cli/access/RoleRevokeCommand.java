@@ -10,7 +10,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "revoke", description = "Take a granted role from a user. A role that the user's token claims stays.")
+@Command(name = "revoke", description = "Revoke a role from a user. A role that the user's token claims stays.")
 final class RoleRevokeCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
     private String role = "";

@@ -22,7 +22,7 @@ final class TokenCreateCommand extends ClientCommand {
             paramLabel = "USER",
             description = {
                 "The user to log in as; needs no password.",
-                "Default: the user of --login, who needs no right for it. The token then ends when the password changes."
+                "Default: the user of --login, which needs no permission. A password change then revokes the token."
             })
     private Optional<String> user = Optional.empty();
 
@@ -30,7 +30,7 @@ final class TokenCreateCommand extends ClientCommand {
             names = "--expires-in",
             paramLabel = "TIME",
             defaultValue = "90d",
-            description = "How long it is valid, such as 12h; default 90d.")
+            description = "The token's lifetime, such as 12h; default 90d.")
     private Duration lifetime = Duration.ZERO; // Replaced by picocli.
 
     @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "What it is for.")

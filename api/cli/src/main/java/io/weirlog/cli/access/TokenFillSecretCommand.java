@@ -35,7 +35,7 @@ final class TokenFillSecretCommand extends BaseCommand {
             index = "1..*",
             arity = "1..*",
             paramLabel = "NAMESPACE",
-            description = "Its namespace. The secrets of that name in further namespaces get the same token.")
+            description = "The secret's namespace. The secrets of that name in further namespaces get the same token.")
     private List<String> namespaces = List.of();
 
     @Option(
@@ -49,7 +49,7 @@ final class TokenFillSecretCommand extends BaseCommand {
             names = "--api-port",
             paramLabel = "PORT",
             defaultValue = "${env:KUBERNETES_SERVICE_PORT:-443}",
-            description = "Its port; default KUBERNETES_SERVICE_PORT, or 443.")
+            description = "The API server's port; default KUBERNETES_SERVICE_PORT, or 443.")
     private int port;
 
     @Option(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 @Command(name = "list", description = "List all tokens, expired ones included.")
 final class TokenListCommand extends ClientCommand {
-    @Option(names = "--own", description = "Only your own tokens, which needs no right.")
+    @Option(names = "--own", description = "List only your own tokens, which needs no permission.")
     private boolean own;
 
     @Override

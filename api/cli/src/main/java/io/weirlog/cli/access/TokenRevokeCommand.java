@@ -12,7 +12,7 @@ final class TokenRevokeCommand extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The token's id, as `token list` shows it.")
     private String id = "";
 
-    @Option(names = "--own", description = "It is your own token, which needs no right.")
+    @Option(names = "--own", description = "Revoke one of your own tokens, which needs no permission.")
     private boolean own;
 
     @Override

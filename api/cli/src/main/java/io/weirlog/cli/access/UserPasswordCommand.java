@@ -23,7 +23,7 @@ final class UserPasswordCommand extends ClientCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The user's name. Default: the user of --login, who needs no right for it.")
+            description = "The user's name. Default: the user of --login, which needs no permission.")
     private Optional<String> name = Optional.empty();
 
     @Override

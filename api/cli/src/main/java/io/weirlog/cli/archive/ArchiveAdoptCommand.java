@@ -24,7 +24,7 @@ final class ArchiveAdoptCommand extends ClientCommand {
     @Option(
             names = "--force",
             description =
-                    "Even if that cluster seems to run, another one has restored from it, or the restore is unfinished.")
+                    "Adopt even if that cluster seems to run, another one has restored from it, or the restore is unfinished.")
     private boolean force;
 
     @Mixin

@@ -22,7 +22,7 @@ final class ArchiveReleaseCommand extends ClientCommand {
     @Parameters(
             index = "1",
             paramLabel = "USER",
-            description = "The gone cluster, as `archive list` shows it under USED BY.")
+            description = "The cluster that no longer exists, as `archive list` shows it under USED BY.")
     private String user = "";
 
     @Mixin

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "repair",
         description = {
             "Make the brokers compare a topic's archive with the store now, and upload what it has lost.",
-            "Exits with 1 if records stay lost, or a broker could not look."
+            "Exits with 1 if records stay lost, or a broker could not check its replicas."
         })
 final class ArchiveRepairCommand extends ClientCommand {
     private static final Pattern RANGE = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
@@ -50,7 +50,7 @@ final class ArchiveRepairCommand extends ClientCommand {
     @Option(
             names = "--give-up",
             paramLabel = "FIRST-LAST",
-            description = "Let readers skip the partition's records within these offsets that stay lost. Asks first.")
+            description = "Let consumers skip the unrepairable records in this offset range. Asks first.")
     private Optional<String> giveUp = Optional.empty();
 
     @Mixin

@@ -65,7 +65,7 @@ final class StoreCheck {
 
     private void compare(byte[] read, int position, int bytes) throws IOException {
         if (!Arrays.equals(read, 0, read.length, content, position, position + bytes)) {
-            throw new IOException("the store returned other bytes than it was given");
+            throw new IOException("the store returned bytes that differ from those written");
         }
     }
 

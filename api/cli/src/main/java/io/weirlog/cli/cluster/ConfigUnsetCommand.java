@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "unset",
-        description = "Remove values that were set at run time, so that the values below them apply again.")
+        description = "Remove values that were set at run time, so that the values they overrode apply again.")
 final class ConfigUnsetCommand extends ClientCommand {
     @Parameters(paramLabel = "KEY", arity = "1..*", description = "Such as logging.level.")
     private List<String> keys = List.of();

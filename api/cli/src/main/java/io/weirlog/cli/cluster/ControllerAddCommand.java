@@ -16,7 +16,7 @@ final class ControllerAddCommand extends ClientCommand {
             names = "--address",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "Its address for the other controllers: a stable host name, and its raft.port.")
+            description = "The node's address for the other controllers: a stable host name, and its raft.port.")
     private String address = "";
 
     @Override

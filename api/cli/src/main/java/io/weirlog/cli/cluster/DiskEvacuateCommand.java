@@ -30,7 +30,7 @@ final class DiskEvacuateCommand extends ClientCommand {
     @Mixin
     private final DiskWait wait = new DiskWait();
 
-    @Option(names = "--dry-run", description = "Only check it, and show the disks.")
+    @Option(names = "--dry-run", description = "Only validate the evacuation, and show the disks.")
     private boolean dryRun;
 
     @Parameters(index = "0", paramLabel = "BROKER", description = "The broker's node.id.")

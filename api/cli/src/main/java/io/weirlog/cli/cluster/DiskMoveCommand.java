@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "move",
-        description = "Move one replica to another disk of its broker. Its present disk cancels a move.")
+        description = "Move one replica to another disk of its broker. To cancel a move, name its current disk.")
 final class DiskMoveCommand extends ClientCommand {
     @Mixin
     private final DiskWait wait = new DiskWait();

@@ -42,7 +42,7 @@ public final class RecoveryCommand {
     @Command(
             name = "continue",
             description = {
-                "Go on without the brokers that are down.",
+                "Continue the recovery without the brokers that are down.",
                 "Partitions resume without the records that only those brokers have."
             })
     static final class Continue extends ClientCommand {

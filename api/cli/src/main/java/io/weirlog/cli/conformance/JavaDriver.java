@@ -148,7 +148,7 @@ public final class JavaDriver {
 
     private JsonArray produce(JsonObject command) throws UnsupportedByDriver {
         if (command.has("sequence") || command.has("expected_offset")) {
-            throw new UnsupportedByDriver("the client makes batches by itself, and numbers what is in them");
+            throw new UnsupportedByDriver("the client builds batches and assigns sequences itself");
         }
         long millis = command.has("timeout_ms") ? command.get("timeout_ms").getAsLong() : PRODUCE_MILLIS;
         var producer = producers.computeIfAbsent(millis, this::producer);

@@ -35,7 +35,7 @@ final class JavaDriverMember extends JavaDriverConsumer {
                 .listener(changes);
         var start = JavaDriver.startAt(command.get("from"));
         if (start instanceof StartAt.AtOffset) {
-            throw new UnsupportedByDriver("the client's groups begin at no fixed offset");
+            throw new UnsupportedByDriver("the client's groups cannot start at a fixed offset");
         }
         options.start(start);
         if (command.has("instance")) {

@@ -33,14 +33,14 @@ final class QueueFlags {
     @Option(
             names = "--max-attempts",
             paramLabel = "N",
-            description = "A job is dead after so many failures; default 300, and 5 with a backoff option.")
+            description = "A job is dead after this many failures; default 300, and 5 with a backoff option.")
     private Optional<Integer> maxAttempts = Optional.empty();
 
     @Option(
             names = "--max-crashes",
             paramLabel = "N",
             description =
-                    "A job is dead after so many expired leases in a row; at least 2, or 0 for no limit; default 5 without --max-attempts.")
+                    "A job is dead after this many expired leases in a row; at least 2, or 0 for no limit; default 5 without --max-attempts.")
     private Optional<Integer> maxCrashes = Optional.empty();
 
     @Option(

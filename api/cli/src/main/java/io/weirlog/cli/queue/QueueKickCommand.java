@@ -14,7 +14,7 @@ final class QueueKickCommand extends NamedQueueCommand {
     @Option(
             names = {"-n", "--max-jobs"},
             paramLabel = "N",
-            description = "At most so many jobs; default: all.")
+            description = "The maximum number of jobs; default: all.")
     private long maxJobs = Long.MAX_VALUE;
 
     @Option(

@@ -25,7 +25,7 @@ final class QueueTakeCommand extends NamedQueueCommand {
     @Option(
             names = {"-n", "--max-jobs"},
             paramLabel = "N",
-            description = "At most so many jobs, up to 10000; default 1.")
+            description = "The maximum number of jobs, up to 10000; default 1.")
     private int maxJobs = 1;
 
     @Option(names = "--timeout", paramLabel = "DURATION", description = "How long to wait for a job; default 5s.")
@@ -34,7 +34,7 @@ final class QueueTakeCommand extends NamedQueueCommand {
     @Option(
             names = "--settle",
             paramLabel = "done|release|retry|bury",
-            description = "What becomes of the jobs; default done. With release they stay in the queue.")
+            description = "How to settle the jobs; default done. With release they stay in the queue.")
     private Outcome outcome = Outcome.DONE;
 
     @Override

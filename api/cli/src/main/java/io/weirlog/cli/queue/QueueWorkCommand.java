@@ -64,7 +64,7 @@ final class QueueWorkCommand extends BaseCommand {
     @Option(
             names = {"-n", "--max-jobs"},
             paramLabel = "N",
-            description = "Exit after so many commands.")
+            description = "Exit after this many commands.")
     private long maxJobs = Long.MAX_VALUE;
 
     @Option(
