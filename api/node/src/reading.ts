@@ -80,7 +80,7 @@ export class Reading {
     this.seekId = 0;
   }
 
-  /** Decides what follows a problem of the partition. */
+  /** Decides how to react to an error of the partition. */
   failed(error: WeirlogError, now: number, timeoutMs: number): 'ignore' | 'retry' | 'fail' {
     const outOfRange = error.reason === 'OFFSET_OUT_OF_RANGE';
     const offset = Number(error.metadata.offset);

@@ -181,7 +181,7 @@ export class Subscription {
     const added = await this.#discover('earliest').catch(() => []);
     if (added.length === 0) return;
     if (stream === this.#stream) return stream.call.send({ assign: { partitions: added.map(toRequest) } });
-    // A stream that opened meanwhile may lack them.
+    // A stream that opened meanwhile may lack the added partitions.
     await this.#opening;
     this.#stream?.call.cancel();
   }

@@ -55,7 +55,7 @@ export class Condition {
     for (const wake of this.#waiters) wake();
   }
 
-  /** Waits for the next notification, at most so long. */
+  /** Waits for the next notification, at most `ms`. */
   wait(ms = Infinity): Promise<void> {
     return new Promise((resolve) => {
       const wake = () => {

@@ -3,7 +3,7 @@ package io.weirlog.log;
 import io.weirlog.common.Offset;
 import java.util.Optional;
 
-/// A log as [LogCleaner] needs it.
+/// The interface through which [LogCleaner] uses a log.
 public interface CleanableLog extends OwnerThread {
     /// Returns the name used in messages.
     String name();

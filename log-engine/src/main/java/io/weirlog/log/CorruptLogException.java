@@ -2,7 +2,7 @@ package io.weirlog.log;
 
 import java.nio.file.Path;
 
-/// A segment holds something that is not a batch where one must be.
+/// A segment has invalid bytes where a batch is expected.
 public final class CorruptLogException extends DamagedLogException {
     private static final long serialVersionUID = 1;
 

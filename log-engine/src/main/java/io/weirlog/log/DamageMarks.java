@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /// The offsets that a log does not serve, because a verification found their batches damaged (L3). They are kept in
 /// memory only. Thread-safe: the lock orders a verification's marks with the owner's truncations.
 final class DamageMarks {
-    /// Ascending.
+    /// The damaged ranges in ascending order.
     private volatile List<OffsetRange> ranges = List.of();
 
     private volatile int truncations;

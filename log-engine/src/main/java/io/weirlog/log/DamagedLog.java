@@ -83,7 +83,7 @@ public final class DamagedLog implements AutoCloseable {
         return repair;
     }
 
-    /// The end of its view.
+    /// Returns the end offset of the log's view.
     public Offset end() {
         return new Offset(state.view().logEndOffset());
     }
@@ -128,7 +128,7 @@ public final class DamagedLog implements AutoCloseable {
                 .toList();
     }
 
-    /// The bytes of the segments in its view.
+    /// The bytes of the segments in the log's view.
     public long sizeBytes() {
         var view = state.view();
         return IntStream.range(0, view.segmentCount())
@@ -153,10 +153,10 @@ public final class DamagedLog implements AutoCloseable {
     }
 
     /// Moves the start past damaged records that another replica has deleted, so that nobody has to supply them.
-    /// By the owner, between repairs.
+    /// The owner thread calls it between repairs.
     ///
-    /// The log forgets the producers of the deleted batches, like one that starts over. These batches may
-    /// differ from the leader's, and no truncation could undo them any more.
+    /// The log forgets the producers of the deleted batches, like one that starts over. These batches may differ
+    /// from the leader's, and no truncation could undo them any more.
     ///
     /// @param start within the view
     public void deleteRecordsBefore(Offset start) throws IOException {
@@ -242,7 +242,7 @@ public final class DamagedLog implements AutoCloseable {
 
         @Override
         public void closeSegmentsBefore(long end) {
-            // No segment takes batches.
+            // A damaged log has no segment that accepts appends.
         }
 
         @Override

@@ -126,7 +126,7 @@ final class DownloadedSegment implements AutoCloseable {
         return history.begin(epoch, start);
     }
 
-    /// Leaves the files where they are.
+    /// Closes the files without deleting them.
     @Override
     public void close() {
         if (written != null) {

@@ -47,7 +47,7 @@ final class HeaderCursor implements AutoCloseable {
         this.window = ChunkPool.DIRECT.take().limit(0);
     }
 
-    /// Sets the offset at which the batches before the next one end.
+    /// Sets the end offset of the preceding batches, against which the next batch is validated.
     void continueAt(long offset) {
         order = new OffsetOrder(offset, endOffset);
     }
@@ -162,7 +162,7 @@ final class HeaderCursor implements AutoCloseable {
         return start;
     }
 
-    /// The current batch's header; there are no records behind it.
+    /// Returns the current batch's header, without its records.
     RecordBatch header() {
         return RecordBatch.at(window, at - windowAt);
     }

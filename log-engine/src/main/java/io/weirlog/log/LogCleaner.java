@@ -57,7 +57,7 @@ public final class LogCleaner implements AutoCloseable {
         @Nullable
         Failure failure;
 
-        /// When its owner last refused a step. Written by the thread that cleans.
+        /// When the log's owner last refused a step. Written by the thread that cleans.
         volatile OptionalLong busyAtNanos = OptionalLong.empty();
 
         Entry(CleanableLog log) {

@@ -16,9 +16,9 @@ public record LogHints(Optional<LeaderEpoch> firstEpoch, Offset watermark, Prefi
     public static final LogHints NONE = new LogHints(Optional.empty(), Offset.ZERO, Prefix.MAY_BE_TORN, false);
 
     public enum Prefix {
-        /// A power failure may have torn them.
+        /// A power failure may have torn the batches.
         MAY_BE_TORN,
-        /// This process has written or recovered them, so damage among them is no torn end.
+        /// This process has written or recovered the batches, so damage among them is not a torn write.
         WRITTEN,
         /// The batches were durable, although `synced-offset` may lag. Damage among them is not a torn write either.
         SYNCED

@@ -61,7 +61,7 @@ public final class LogRepair {
         return state.view().endOfEpoch(epoch).endOffset();
     }
 
-    /// Begins to read the segments of a range. Their [marks][#damaged] follow what it finds.
+    /// Begins to read the segments of a range. Their [marks][#damaged] are updated with the findings.
     public LogVerification verify(OffsetRange range) {
         return new LogVerification(context, state, target, range);
     }

@@ -23,7 +23,7 @@ final class LogSyncer {
 
     /// Counts new files in the directory. The owner increments it before it publishes a new segment.
     private final AtomicInteger directoryChanges = new AtomicInteger();
-    /// How many of these are durable. Under the lock.
+    /// The number of directory changes that are durable. Guarded by the lock.
     private int directoryChangesSynced;
     /// Written under the lock only.
     private volatile long syncedOffset;
@@ -44,7 +44,7 @@ final class LogSyncer {
     private volatile @Nullable LogView syncedView;
     /// The end of the latest abort marker, whose index entry no journal holds. Written by the owner.
     private volatile long abortedEnd;
-    /// Under the lock.
+    /// Guarded by the lock.
     private @Nullable JournalMember member;
 
     /// The log state that a pending sync of the file system or the journal will make durable.

@@ -104,7 +104,7 @@ final class LogView {
                 longer, logStartOffset, logEndOffset, 0, completedBytes + activeBytes, epochs, firstOpenTransaction);
     }
 
-    /// The log from an offset on, without its oldest segments.
+    /// Returns a view that starts at an offset, without the oldest segments.
     LogView startingAt(long newLogStartOffset, int goneSegments) {
         var newCompletedBytes = completedBytes;
         for (var i = 0; i < goneSegments; i++) {
@@ -115,7 +115,7 @@ final class LogView {
                 shorter, newLogStartOffset, logEndOffset, activeBytes, newCompletedBytes, epochs, firstOpenTransaction);
     }
 
-    /// The log with a complete segment before its first.
+    /// Returns a view with a complete segment inserted at the front.
     LogView prepended(Segment first, long newLogStartOffset) {
         var longer = new Segment[segments.length + 1];
         longer[0] = first;
@@ -144,7 +144,7 @@ final class LogView {
                 shorter, logStartOffset, logEndOffset, activeBytes, newCompletedBytes, epochs, firstOpenTransaction);
     }
 
-    /// The log up to a place in one segment, which becomes the active one.
+    /// Returns a view truncated at a position in one segment, which becomes the active segment.
     LogView cutTo(
             int segmentIndex,
             Segment newActive,

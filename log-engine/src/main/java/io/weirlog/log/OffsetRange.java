@@ -14,7 +14,6 @@ public record OffsetRange(Offset from, Offset to) {
         return new OffsetRange(new Offset(from), new Offset(to));
     }
 
-    /// The range of one offset.
     public static OffsetRange at(Offset offset) {
         return of(offset.value(), offset.value() + 1);
     }

@@ -20,7 +20,7 @@ public record PartitionIdentity(String topic, TopicPartition id) {
         return EpochFile.read(storage, directory).flatMap(EpochHistory::latest);
     }
 
-    /// The name of its directory: `<topic>-<partition>`.
+    /// The name of the partition's directory: `<topic>-<partition>`.
     public String directoryName() {
         return topic + "-" + id.partition();
     }

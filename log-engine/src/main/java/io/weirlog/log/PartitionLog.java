@@ -365,7 +365,7 @@ public final class PartitionLog implements AutoCloseable {
         return state.poison(unreadable);
     }
 
-    // Any thread.
+    // Any thread may call the following methods.
 
     /// Whether a write or sync has failed, so that none is tried any more (L6).
     public boolean isPoisoned() {
@@ -544,7 +544,7 @@ public final class PartitionLog implements AutoCloseable {
         return state.view().epochs().latest();
     }
 
-    /// The epoch of the first record, or of the first that is to come.
+    /// Returns the epoch of the first record, or for an empty log that of the next record.
     public Optional<LeaderEpoch> earliestEpoch() {
         return state.view().epochs().earliest();
     }

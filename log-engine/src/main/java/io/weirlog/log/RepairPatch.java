@@ -119,7 +119,8 @@ final class RepairPatch implements AutoCloseable {
         next = range.to().value();
     }
 
-    /// Whether a sound batch of the damaged log gives way to the patch. It stays where nobody supplies another.
+    /// Returns whether the patch replaces an intact batch of the damaged log. The batch stays if no replica
+    /// supplies a replacement.
     boolean replaces(OffsetRange batch) {
         return ranges.stream().anyMatch(batch::overlaps) && skipped.stream().noneMatch(range -> range.encloses(batch));
     }
@@ -129,7 +130,7 @@ final class RepairPatch implements AutoCloseable {
         return scope == RepairScope.HOLES || answer.droppedDeletesEnd().value() == otherDeletesEnd;
     }
 
-    /// About the size of the new segment: that of the damaged one, and what was fetched.
+    /// Estimates the new segment's size as the damaged segment plus the fetched bytes.
     long rewrittenBytes() {
         return view.endPosition(view.segmentIndexOf(holes.getFirst().from().value())) + sizeBytes;
     }

@@ -26,7 +26,7 @@ public final class RepeatedBatches {
             Math.clamp(Runtime.getRuntime().maxMemory() / 8, SMALL_BYTES_MAX, 64 << 20);
     /// All logs share the heap, so only one compares a large batch at a time.
     private static final Semaphore LARGE = new Semaphore(1);
-    /// Another timestamp makes a record longer by at most so much.
+    /// A different timestamp makes a record longer by at most this many bytes.
     private static final int RECORD_GROWTH_BYTES_MAX = 10;
 
     private RepeatedBatches() {}
@@ -36,7 +36,7 @@ public final class RepeatedBatches {
         /// The batch is a retry of `first`.
         record Retry(Appended first) implements Verdict {}
 
-        /// Other records have its sequences.
+        /// Other records already have the batch's sequence numbers.
         record Reused() implements Verdict {}
 
         /// The batch is none of the producer's last five batches, and no record contradicts it.

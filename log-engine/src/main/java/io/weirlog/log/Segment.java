@@ -435,7 +435,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         }
         if (completed == null) {
             try {
-                // The old files go first, so the batches must be known to yield new ones.
+                // The old index files are deleted first, so verify beforehand that the batches can be indexed.
                 indexFiles.buildInMemory(sizeBytes).close();
             } catch (DamagedLogException e) {
                 keepIndexes(e);

@@ -175,7 +175,7 @@ final class SegmentLookup {
         return walkFrom(previous);
     }
 
-    /// The latest time of a completed segment's batches, if one of them has one.
+    /// Returns the maximum timestamp of a completed segment's batches, if any has a timestamp.
     OptionalLong latestTimestampMillis() throws IOException {
         return segment.latestTimestampMillis(this);
     }

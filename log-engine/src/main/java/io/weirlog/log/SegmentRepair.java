@@ -60,7 +60,7 @@ public final class SegmentRepair implements AutoCloseable {
         return patch.suits(answer);
     }
 
-    /// About the room that the new segment takes beside the old one.
+    /// Estimates the additional disk space for the new segment.
     public long rewrittenBytes() {
         return patch.rewrittenBytes();
     }

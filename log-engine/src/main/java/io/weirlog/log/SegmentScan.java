@@ -50,7 +50,7 @@ final class SegmentScan {
     /// @param ofBatches offsets at which a batch has ended, unless compaction has removed it
     record Ends(long limit, List<Long> ofBatches) {}
 
-    /// The end of a segment's good part, and what is wrong behind it.
+    /// The length of a segment's valid prefix, and the problem that follows it.
     ///
     /// @param isWrongBit whether the problem is a [WrongBit], and so no torn write
     record Result(int validBytes, Optional<String> problem, boolean isWrongBit) {

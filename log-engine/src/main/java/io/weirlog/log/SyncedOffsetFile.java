@@ -51,7 +51,7 @@ final class SyncedOffsetFile implements Closeable {
         this.file = directory.resolve(LogFileNames.SYNCED_OFFSET);
     }
 
-    /// Makes the file, if it is not there, and returns it.
+    /// Opens the file, and creates it if necessary.
     Storage.Note open() throws IOException {
         var target = out;
         if (target == null) {

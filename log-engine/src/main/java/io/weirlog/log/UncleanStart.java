@@ -190,8 +190,8 @@ final class UncleanStart {
         }
     }
 
-    /// Cuts the last good segment and removes all segments from number `removeFrom` on, so that no crash brings
-    /// any of it back (L5). The newest go first: whatever a crash leaves is again a log with a torn end.
+    /// Cuts the last good segment and removes all segments from number `removeFrom` on, so that no crash brings any
+    /// of it back (L5). The newest are deleted first, so a crash again leaves a log with a torn end.
     private void cut(int removeFrom, long lastBase, int validBytes) throws IOException {
         var storage = context.storage();
         for (var i = bases.size() - 1; i >= removeFrom; i--) {

@@ -4,7 +4,7 @@ import io.weirlog.metadata.command.MetadataReply;
 
 /// The outcome of one attempt to submit a command at this node.
 public sealed interface Submission {
-    /// Committed and applied.
+    /// The command was committed and applied.
     record Answered(MetadataReply reply) implements Submission {}
 
     /// Never reached the log: this node does not lead, is not ready, or is stopping.

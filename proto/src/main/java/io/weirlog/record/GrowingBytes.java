@@ -84,7 +84,7 @@ final class GrowingBytes extends OutputStream {
         writeInt(Integer.reverseBytes(value));
     }
 
-    /// More bytes than the bound allows.
+    /// Thrown when the buffer would exceed its limit.
     static final class BoundExceededException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

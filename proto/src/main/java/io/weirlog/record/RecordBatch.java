@@ -57,7 +57,7 @@ public final class RecordBatch {
         return buffer.getInt(start + BatchFormat.LENGTH_AT) + BatchFormat.PREFIX_BYTES;
     }
 
-    /// −1 until a leader has stamped it.
+    /// Returns the leader epoch, or −1 until a leader has stamped the batch.
     public int leaderEpoch() {
         return buffer.getInt(start + BatchFormat.LEADER_EPOCH_AT);
     }

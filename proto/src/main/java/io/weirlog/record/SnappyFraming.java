@@ -77,7 +77,7 @@ final class SnappyFraming {
         }
     }
 
-    /// A buffer's remaining bytes in an array: its own where it has one.
+    /// A buffer's remaining bytes as an array, without a copy if the buffer has a backing array.
     @SuppressWarnings("ArrayRecordComponent") // A private pair of values, never compared.
     private record HeapBytes(byte[] array, int offset, int length) {
         static HeapBytes of(ByteBuffer source) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class FramedEncoder extends InputStream implements Drainable, KnownLength, EncodedMessage {
     private static final List<Payload> NO_PAYLOAD = List.of(Payload.NONE);
 
-    /// One for each payload.
+    /// The encoded bytes that precede each payload.
     private final byte[][] heads;
     private final List<Payload> payloads;
     private final Framed<?> owner;

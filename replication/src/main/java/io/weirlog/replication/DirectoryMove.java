@@ -248,7 +248,7 @@ final class DirectoryMove {
         }
     }
 
-    /// Deletes the copy, unless it has been switched to.
+    /// Deletes the copy, unless the replica has switched to it.
     void discard() {
         disks.reports().moveEnded(Optional.empty());
         try {

@@ -46,7 +46,7 @@ final class DirectoryMover {
         /// Whether no move can become due before the next [DirectoryMover#wake].
         boolean isIdle();
 
-        /// Forgets what is no longer wanted, and returns a replica whose move is due.
+        /// Drops obsolete moves, and returns a replica whose move is due.
         Optional<PartitionHost> next();
 
         /// @throws IOException if no directory can take the replica

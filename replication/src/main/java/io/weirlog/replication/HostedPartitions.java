@@ -126,7 +126,7 @@ public final class HostedPartitions {
         return hosts.size();
     }
 
-    /// The owner of a partition that is placed there.
+    /// Returns the shard that owns a partition with this placement.
     Shard shardOf(TopicPartition id, Placement placement) {
         var own = placement instanceof Placement.In(var directory)
                 ? Objects.requireNonNull(owners.get(StorageFailures.folderOf(directory)), "a data directory in use")
@@ -225,7 +225,7 @@ public final class HostedPartitions {
         return closing;
     }
 
-    /// Nothing new is begun from now on.
+    /// Rejects new work from now on.
     void startClosing() {
         closing = true;
     }
@@ -245,7 +245,7 @@ public final class HostedPartitions {
         return CompletableFuture.allOf(signals.toArray(CompletableFuture<?>[]::new));
     }
 
-    /// Lets the owners finish what they have and waits for their end.
+    /// Lets the owner threads finish their queued work, and waits for them to end.
     void closeOwners() {
         shards.forEach(Shard::close);
     }

@@ -206,7 +206,7 @@ final class LogDisposal {
         unclean = true;
     }
 
-    /// Whether a log was left so that it has to be recovered.
+    /// Returns whether any log was left without a clean close, and so needs recovery.
     boolean leftUnclean() {
         return unclean;
     }

@@ -40,7 +40,7 @@ final class LogOpener {
 
     sealed interface Result {}
 
-    /// @param watermark the end of what is known to be committed
+    /// @param watermark the known high watermark
     record Opened(PartitionLog log, Offset watermark) implements Result {}
 
     /// The log stays closed while another replica may have more.
@@ -162,7 +162,7 @@ final class LogOpener {
                 delayMillis);
     }
 
-    /// The bytes of all segments on disk, by a look into each partition's directory.
+    /// Returns the size of all segments, by listing each partition's directory.
     long bytesOnDisk() {
         var bytes = 0L;
         for (var directory : directories.partitions()) {

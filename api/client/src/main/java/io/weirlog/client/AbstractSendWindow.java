@@ -13,7 +13,7 @@ abstract sealed class AbstractSendWindow<B, E extends AbstractSendWindow.Entry<B
     static class Entry<B> {
         final B batch;
         boolean inFlight = true;
-        /// Whether its records have already failed with the delivery timeout.
+        /// Whether the batch's records have already failed with the delivery timeout.
         boolean expired;
 
         Entry(B batch) {

@@ -30,12 +30,12 @@ public final class Acknowledgement {
         return base.isPresent() ? OptionalLong.of(base.getAsLong() + recordIndex) : base;
     }
 
-    /// The epoch of the leader that appended it.
+    /// Returns the epoch of the leader that appended the record.
     public int leaderEpoch() {
         return receipt.leaderEpoch();
     }
 
-    /// When the leader appended it.
+    /// Returns the time at which the leader appended the record.
     public Instant appendTime() {
         return receipt.appendTime();
     }

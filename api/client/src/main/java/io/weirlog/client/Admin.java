@@ -46,7 +46,7 @@ public final class Admin {
         this.timeout = calls.connections().config().requestTimeout();
     }
 
-    /// Users, tokens, access rules and quotas.
+    /// Returns the API for users, tokens, access rules and quotas.
     public Access access() {
         return new Access(calls, metadata, timeout);
     }

@@ -24,7 +24,7 @@ final class BatchArrays implements ArraySource {
 
     /// Free arrays of one size.
     private static final class Shelf {
-        /// The one that was used last is at the end.
+        /// The most recently used array is last.
         private final Deque<byte[]> arrays = new ArrayDeque<>();
         /// The number of arrays unused since the last [#trim].
         private int idle;

@@ -23,7 +23,7 @@ final class BufferMemory {
         free = new AtomicLong(bytes);
     }
 
-    /// False if there is no room now, or others wait for it.
+    /// Reserves bytes without waiting. Returns false if there is no room, or other threads are waiting.
     boolean tryReserve(long bytes) {
         return waiters.get() == 0 && tryTake(bytes);
     }

@@ -55,7 +55,7 @@ final class Connections implements AutoCloseable {
         return brokers.current();
     }
 
-    /// How many brokers [#any] may name.
+    /// Returns the number of brokers from which [#any] chooses.
     int brokerCount() {
         return brokers.count();
     }

@@ -97,7 +97,7 @@ final class ConsumeStream {
         }
     }
 
-    /// The next event, waiting at most so long for it.
+    /// Waits up to the timeout for the next event.
     Optional<Event> take(long timeoutNanos) throws InterruptedException {
         var first = timeoutNanos <= 0 ? arrived.poll() : arrived.poll(timeoutNanos, TimeUnit.NANOSECONDS);
         if (first == null) {
@@ -175,7 +175,7 @@ final class ConsumeStream {
                 message.close();
             } else {
                 var waiting = add(new Arrived(message), inbox.keepsItsPlace(message.message()));
-                // close() may have dropped what had arrived just before.
+                // A concurrent close() may have emptied the queue just before this message was added.
                 if (closed && arrived.remove(waiting)) {
                     message.close();
                 }

@@ -42,7 +42,6 @@ public final class ConsumerRecord {
         return partition.partition();
     }
 
-    /// Topic and partition in one.
     public PartitionRef partitionRef() {
         return partition;
     }

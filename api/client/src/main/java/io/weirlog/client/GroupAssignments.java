@@ -148,7 +148,7 @@ final class GroupAssignments {
         }
     }
 
-    /// The stream is over, and the membership with it.
+    /// Handles the end of the stream, which also ends the membership.
     void ended() {
         leavingUntilNanos = OptionalLong.empty();
         owned.values().stream()

@@ -109,7 +109,7 @@ final class GroupCommitter {
         }
     }
 
-    /// Commits what polls have returned.
+    /// Commits the offsets of the records that polls have returned.
     CompletableFuture<Void> reached() {
         confirm();
         if (assignments.hasLost()) {

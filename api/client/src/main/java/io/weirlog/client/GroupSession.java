@@ -128,7 +128,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 .setRack(options.rack())
                 .setSeeksOnDamage(true)
                 .setCredit(credit.open())
-                // The last message within the credit may go beyond it by its own size.
+                // The last message may exceed the remaining credit by up to its own size.
                 .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)))
                 .build();
     }
@@ -269,7 +269,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         closing = true;
     }
 
-    /// Ends the stream, and with it the membership, and every [#next] from now on.
+    /// Ends the stream and the membership. Current and later calls of [#next] end too.
     void interrupt() {
         life.interrupt();
     }

@@ -2,7 +2,7 @@ package io.weirlog.client;
 
 /// The state of a consumer group.
 public enum GroupState {
-    /// No members, but committed offsets.
+    /// The group has committed offsets but no members.
     EMPTY,
     /// Every member owns exactly its assigned partitions.
     STABLE,

@@ -34,7 +34,7 @@ public final class Job {
         return queue;
     }
 
-    /// Key, value, headers and origin.
+    /// Returns the job's record, with its key, value, headers and position.
     public ConsumerRecord record() {
         return record;
     }

@@ -1,6 +1,6 @@
 package io.weirlog.client;
 
-/// Does the jobs of a [Worker], on as many threads as its concurrency.
+/// Processes the jobs of a [Worker], on as many threads as its concurrency.
 @FunctionalInterface
 public interface JobHandler {
     /// @throws Exception to retry the job, with the exception as the reason

@@ -19,7 +19,7 @@ final class LeaderCalls {
     private final UnaryCalls calls;
     private final Exchange exchange;
     private final long deadlineNanos;
-    /// Whom to ask next; empty for any broker.
+    /// The broker to ask next for each partition; empty for any broker.
     private final Map<PartitionRef, Optional<Address>> pending = new LinkedHashMap<>();
     /// The last error of each pending partition.
     private final Map<PartitionRef, Problem> troubles = new HashMap<>();
@@ -117,7 +117,7 @@ final class LeaderCalls {
                 && RetryPolicy.DEFAULT.repeatable(problem, 1, Long.MAX_VALUE, 0) instanceof RetryPolicy.Retry;
     }
 
-    /// False if there is no time left for another attempt.
+    /// Waits before a retry. Returns false if there is no time left for another attempt.
     private boolean pause(Problem trouble, int attempts) {
         var remainingMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
         var jitter = ThreadLocalRandom.current().nextDouble();

@@ -90,7 +90,7 @@ final class OpenTransaction implements Transaction, SendCallback {
 
     @Override
     public void onAcknowledged(Acknowledgement acknowledgement) {
-        // Nothing is certain before the commit.
+        // An acknowledgement means nothing until the transaction commits.
     }
 
     @Override

@@ -69,7 +69,7 @@ final class PartitionLane {
     /// @param activated whether the lane was idle, so that the sender must be notified
     /// @param shut a batch that is full now; the caller must encode it
     record Offer(boolean taken, boolean activated, @Nullable ProducerBatch shut) {
-        /// Most records join a batch, and nothing else is to be done for them.
+        /// The common result: the record joined an open batch, and needs no further action.
         static final Offer JOINED = new Offer(true, false, null);
 
         /// The record was not accepted, because similar small records have filled the open batch.

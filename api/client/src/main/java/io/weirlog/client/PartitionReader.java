@@ -72,7 +72,7 @@ final class PartitionReader {
             if (!reading.unreadable()) {
                 throw corrupt(reading, e);
             }
-            // The broker validates the first read after a seek, and repairs what it finds.
+            // The broker validates the first read after a seek, and repairs any damage that it finds.
             reading.readAgain();
             tellPosition(reading);
         } catch (RuntimeException | Error e) {

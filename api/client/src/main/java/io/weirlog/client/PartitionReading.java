@@ -180,7 +180,7 @@ final class PartitionReading {
                 .build());
     }
 
-    /// Whether a batch continues what was read so far.
+    /// Returns whether a batch continues from the current position.
     boolean accepts(Batch batch) {
         return !paused && !unreadable && !moved && batch.getSeekId() == seekId && batch.getNextOffset() > position;
     }

@@ -37,7 +37,7 @@ final class ProduceStream {
     private static final int INBOUND_AHEAD = 256;
     /// Responses are requested in bulk, because each request wakes the network thread.
     private static final int INBOUND_PORTION = INBOUND_AHEAD / 2;
-    /// Used where the broker states no limit.
+    /// These defaults apply if the broker states no limits.
     private static final int IN_FLIGHT_APPENDS_DEFAULT = 256;
     private static final long IN_FLIGHT_BYTES_DEFAULT = 16 * 1024 * 1024;
     private static final int ALIASES_MAX = 1_000;
@@ -61,7 +61,7 @@ final class ProduceStream {
 
         void draining(ProduceStream stream);
 
-        /// The stream is over; what is in flight on it will not be answered.
+        /// Reports that the stream has ended. Its in-flight appends will get no answer.
         void ended(ProduceStream stream, Problem problem);
     }
 
@@ -85,7 +85,7 @@ final class ProduceStream {
     /// so the others in flight must wait too.
     private long patientUntilNanos = openedAtNanos;
 
-    /// @param mailbox runs what it is given on the sender's thread, in order
+    /// @param mailbox runs tasks on the sender's thread, in order
     ProduceStream(Address address, ManagedChannel channel, Listener listener, Consumer<Runnable> mailbox) {
         this.address = address;
         this.channel = channel;
@@ -249,7 +249,7 @@ final class ProduceStream {
         responses.requests().onCompleted();
     }
 
-    /// Ends the stream at once. The listener hears nothing more of it.
+    /// Cancels the stream. The listener gets no further calls.
     void cancel(String why) {
         phase = Phase.ENDED;
         responses.requests().cancel(why, null);

@@ -94,7 +94,7 @@ final class ProducerBatch {
         return open;
     }
 
-    /// Whether another record for this topic fits into it.
+    /// Whether another record for this topic fits into this batch.
     boolean takes(ByteString topicId, long recordBytes, int batchBytesMax) {
         return open && builder.estimatedBytes() + recordBytes <= batchBytesMax && this.topicId.equals(topicId);
     }

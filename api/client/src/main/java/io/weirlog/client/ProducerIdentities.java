@@ -27,7 +27,7 @@ final class ProducerIdentities implements IdentitySource {
     private long askAgainNanos = System.nanoTime();
     private Optional<Problem> refusal = Optional.empty();
 
-    /// @param mailbox runs what it is given on the sender's thread
+    /// @param mailbox runs tasks on the sender's thread
     ProducerIdentities(UnaryCalls calls, Consumer<Runnable> mailbox) {
         this.calls = calls;
         this.mailbox = mailbox;

@@ -83,8 +83,8 @@ public final class Reassignments {
     /// Starts moves. Each partition is accepted or rejected independently.
     ///
     /// @param targets the brokers that are to hold each partition, the preferred leader first
-    /// @return what was refused: `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `UNKNOWN_BROKER`, `INVALID_REPLICAS`,
-    ///     `REASSIGNMENT_IN_PROGRESS`, `WOULD_LOSE_RECORDS`
+    /// @return the errors of the refused partitions: `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `UNKNOWN_BROKER`,
+    ///     `INVALID_REPLICAS`, `REASSIGNMENT_IN_PROGRESS`, `WOULD_LOSE_RECORDS`
     public Map<PartitionRef, WeirlogException> start(Map<PartitionRef, List<BrokerId>> targets) {
         return alter(
                 targets.keySet(),
@@ -94,7 +94,8 @@ public final class Reassignments {
 
     /// Cancels moves. The partitions keep their original replicas.
     ///
-    /// @return what was refused: `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `NO_REASSIGNMENT`, `WOULD_LOSE_RECORDS`
+    /// @return the errors of the refused partitions: `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`, `NO_REASSIGNMENT`,
+    ///     `WOULD_LOSE_RECORDS`
     public Map<PartitionRef, WeirlogException> cancel(Collection<PartitionRef> partitions) {
         return alter(partitions, partition -> Optional.empty());
     }

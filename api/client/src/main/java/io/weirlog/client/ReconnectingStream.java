@@ -65,7 +65,7 @@ final class ReconnectingStream {
         /// Called now and then while the stream is waited for.
         void tick();
 
-        /// The stream is over. The next one begins anew.
+        /// Reports that the stream has ended. The next stream starts with fresh state.
         void ended();
 
         /// Returns whether to reconnect after an error that is normally not retriable.

@@ -44,9 +44,9 @@ public record RecoveryDescription(
     public enum Reason {
         /// The partition waits for brokers, or its logs are being compared.
         WAITING,
-        /// An operator must [choose][Recoveries#choose] one of its logs.
+        /// An operator must [choose][Recoveries#choose] one of the partition's logs.
         CONFLICT,
-        /// No broker in service has a log of it.
+        /// No broker in service has a log of the partition.
         NO_LOG
     }
 

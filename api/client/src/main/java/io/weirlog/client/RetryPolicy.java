@@ -82,7 +82,7 @@ record RetryPolicy(Backoff backoff) {
         return Math.round(backoff.millis(attempts - 1) * (1 - JITTER_SPREAD / 2 + JITTER_SPREAD * jitter));
     }
 
-    /// Whether no broker was reached, or the connection to it broke: nobody explained the failure.
+    /// Whether no broker was reached, or the connection to it broke, so that the failure has no reason from a broker.
     static boolean isConnectionLoss(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                 && problem.getCode() == Status.Code.UNAVAILABLE.value();

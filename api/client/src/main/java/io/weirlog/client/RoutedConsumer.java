@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// A leader may redirect a consumer with a rack to a follower in that rack (KIP-392). If that follower fails or
 /// redirects back, the consumer stays with the leader for a while.
 final class RoutedConsumer implements Consumer {
-    /// How often to look whether a stream is to be opened again while nothing arrives.
+    /// How often an idle poll checks whether a stream must be reopened.
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /// How long a partition stays with its leader after a follower failed to serve it.
     private static final long LEADER_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// The caller reports each attempt's result with exactly one of [#appended], [#unknown], [#refused], [#rejected],
 /// [#outOfSequence] and [#split]. All but the last return the batches that fail as a result.
 sealed interface SendWindow<B> permits AbstractSendWindow {
-    /// How a batch ends that is not acknowledged.
+    /// The outcome of an unacknowledged batch.
     enum Fate {
         NOT_APPENDED,
         /// The batch was not appended, but a later one was or may have been. Resending it would reorder records.
@@ -53,7 +53,7 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// expired.
     boolean maySplit(B batch);
 
-    /// The batch was not appended this time; these are to be sent in its place.
+    /// Replaces a batch that was not appended with its `parts`.
     void split(B batch, List<B> parts);
 
     /// The batch was not appended, because those before it in its producer's sequence are missing.

@@ -131,7 +131,7 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
     private List<Ended<B>> giveUp(Entry<B> entry) {
         if (!entry.uncertain) {
             if (entry.nextSequence() == nextSequence && !entry.stranded) {
-                // Nothing was numbered after it: its numbers are free again.
+                // No later batch has a sequence yet, so this batch's sequence numbers can be reused.
                 nextSequence = entry.sequence;
             } else {
                 strandFrom(entry);

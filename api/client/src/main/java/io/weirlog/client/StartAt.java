@@ -7,7 +7,7 @@ public sealed interface StartAt {
     /// The oldest record that is still there.
     record Earliest() implements StartAt {}
 
-    /// The end: only what is written from now on.
+    /// The log end, so that only new records are read.
     record Latest() implements StartAt {}
 
     /// The record with this offset.

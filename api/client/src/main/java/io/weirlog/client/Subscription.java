@@ -31,7 +31,7 @@ final class Subscription {
                 // A seek to a damaged batch may have been lost with the stream before.
                 .setSeeksOnDamage(readings.stream().noneMatch(PartitionReading::isAtDamage))
                 .setCredit(credit)
-                // The last message within the credit may go beyond it by its own size.
+                // The last message may exceed the remaining credit by up to its own size.
                 .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)))
                 .build();
     }

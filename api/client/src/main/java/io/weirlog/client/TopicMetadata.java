@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A topic's partitions and who leads them. Immutable.
+/// A topic's partitions and their leaders. Immutable.
 final class TopicMetadata {
     private final String name;
     private final TopicId id;
     private final ByteString idBytes;
-    /// Made once, so that sending a record need not make its own.
+    /// The references are cached, so that sending a record allocates none.
     private final List<PartitionRef> refs;
     /// The leader of each partition. Leaderless partitions have no entry.
     private final Map<Integer, LeaderDescription> leaders;

@@ -154,7 +154,7 @@ public class WeirlogException extends RuntimeException {
         return Status.fromCodeValue(problem.getCode()).getCode();
     }
 
-    /// Details; their keys are documented at each [ErrorReason].
+    /// Returns the error's details, whose keys are documented at each [ErrorReason].
     public final Map<String, String> metadata() {
         return problem.getMetadataMap();
     }

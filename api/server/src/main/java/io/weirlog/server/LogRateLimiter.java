@@ -12,7 +12,7 @@ public final class LogRateLimiter {
     private int lines;
     private long leftOut;
 
-    /// @param linesMax within `period`
+    /// @param linesMax the maximum number of lines per `period`
     public LogRateLimiter(int linesMax, Duration period) {
         this.linesMax = linesMax;
         this.periodNanos = period.toNanos();

@@ -40,7 +40,7 @@ public final class ArchiveCheck {
     public interface Listener {
         void lost(Loss loss);
 
-        /// Reports further objects as done, whether they are sound or not.
+        /// Reports the number and size of newly checked objects, whether intact or not.
         default void checked(long objects, long bytes) {}
 
         /// Reports records that were given up earlier.

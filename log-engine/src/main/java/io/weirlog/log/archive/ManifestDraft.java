@@ -27,7 +27,7 @@ public final class ManifestDraft {
     private final ManifestRebuild rebuild;
     private boolean isFrontPostponed;
 
-    /// The unchanged pages and all other entries, each by its end.
+    /// The unchanged pages and all other entries, keyed by end offset.
     private final NavigableMap<Offset, Manifest.Page> pages = new TreeMap<>();
 
     private final NavigableMap<Offset, Manifest.Entry> entries = new TreeMap<>();

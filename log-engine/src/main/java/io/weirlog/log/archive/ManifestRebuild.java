@@ -22,7 +22,7 @@ record ManifestRebuild(
         Provenance provenance,
         long nowMillis) {
     /// Objects of another cluster or of another backup can cover the same offsets with other records. So the
-    /// provenance, or the size of what the lost part listed, must confirm those.
+    /// provenance, or the total size that the lost part listed, must confirm the candidates.
     ObjectChain of(Loss lost) throws IOException {
         long sizeBytes = sizeBytes(lost);
         var search = new ObjectSearch(store, lost.key(), nowMillis);

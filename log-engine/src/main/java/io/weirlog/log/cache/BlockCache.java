@@ -245,7 +245,7 @@ final class BlockCache {
         private final int sizeBytes;
         private final long heldUntilMillis;
         private long usedMillis = clockMillis.getAsLong();
-        /// One for the map, and one for each pin.
+        /// The map holds one reference, and each pin holds another.
         private int references = 1;
         private volatile boolean isFinished;
 

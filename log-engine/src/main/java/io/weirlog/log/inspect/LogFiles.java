@@ -42,7 +42,7 @@ public record LogFiles(Path directory, List<Long> segments) {
 
     /// Returns the directory's own log if it is one, otherwise the logs in its direct subdirectories.
     ///
-    /// @throws NotDirectoryException if it is no directory
+    /// @throws NotDirectoryException if it is not a directory
     public static List<LogFiles> find(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new NotDirectoryException(directory.toString());

@@ -123,7 +123,7 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
         }
     }
 
-    /// The C library, as far as it is needed here.
+    /// The C library functions that this class calls.
     private record Calls(
             MethodHandle open, MethodHandle syncfs, MethodHandle fsync, MethodHandle close, MethodHandle strerror) {
         private static final int MESSAGE_BYTES_MAX = 256;

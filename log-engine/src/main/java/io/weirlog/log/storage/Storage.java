@@ -40,7 +40,7 @@ public interface Storage {
         }
     }
 
-    /// Opens the file for writing and makes it if it is not there.
+    /// Opens a file for writing, and creates it if necessary.
     WritableFile openForWrite(Path file) throws IOException;
 
     /// Opens a small file of which a write may be lost without harm, and makes it if it is not there.
@@ -152,8 +152,8 @@ public interface Storage {
             return false;
         }
 
-        /// The first `sizeBytes` of the file as memory, until the arena is closed. Nobody may shorten the file
-        /// meanwhile.
+        /// Memory-maps the first `sizeBytes` of the file until the arena is closed. The file must not be
+        /// truncated meanwhile.
         MemorySegment map(Arena arena, long sizeBytes) throws IOException;
 
         /// Keeps the file readable even if it is later renamed, replaced or unlinked.
@@ -181,7 +181,6 @@ public interface Storage {
         /// Makes all bytes and the size durable.
         void syncData() throws IOException;
 
-        /// Cuts what lies beyond `sizeBytes`.
         void truncate(long sizeBytes) throws IOException;
 
         /// The first `sizeBytes` of the file as writable memory until the arena is closed; extends the file by

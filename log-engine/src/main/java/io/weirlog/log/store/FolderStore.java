@@ -148,7 +148,7 @@ public final class FolderStore implements ObjectStore {
                 objects, folders, keys.size() < PAGE_ENTRIES_MAX ? Optional.empty() : Optional.of(keys.getLast()));
     }
 
-    /// Returns empty if the path is no directory.
+    /// Returns empty if the path is not a directory.
     private Optional<List<String>> names(Path path) throws IOException {
         try {
             return Optional.of(storage.list(path));

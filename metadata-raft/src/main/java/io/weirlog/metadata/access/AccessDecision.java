@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /// The result of an authorization check.
 public sealed interface AccessDecision {
-    /// @param by a rule that allows it
+    /// @param by a rule that allows the operation
     record Allowed(AccessRule by) implements AccessDecision {}
 
     /// @param by the matching deny rule, or empty if no rule allows the operation

@@ -37,7 +37,7 @@ public record HostPattern(int addressBits, long high, long low, int prefixBits) 
     }
 
     /// @param text `*`, an address, or a block such as `10.0.0.0/8`; never a name, which would have to be looked up
-    /// @throws IllegalArgumentException says what is wrong with it
+    /// @throws IllegalArgumentException if the text is invalid
     public static HostPattern parse(String text) {
         if (text.equals(ANY_TEXT)) {
             return ANY;

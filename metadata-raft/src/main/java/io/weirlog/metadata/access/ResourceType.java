@@ -19,7 +19,7 @@ import java.util.Set;
 public enum ResourceType {
     TOPIC,
     GROUP,
-    /// There is one, [ResourcePattern#CLUSTER].
+    /// The only resource of this type is [ResourcePattern#CLUSTER].
     CLUSTER,
     TRANSACTIONAL_ID;
 

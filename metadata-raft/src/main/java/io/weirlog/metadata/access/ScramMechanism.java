@@ -11,7 +11,7 @@ public enum ScramMechanism {
         this.keyBytes = keyBytes;
     }
 
-    /// The length of its stored keys and server keys.
+    /// The length of the mechanism's stored keys and server keys.
     public int keyBytes() {
         return keyBytes;
     }

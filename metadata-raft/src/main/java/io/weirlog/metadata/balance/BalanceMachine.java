@@ -52,7 +52,7 @@ public final class BalanceMachine {
     private List<BrokerId> silent = List.of();
 
     private final Healer healer = new Healer();
-    /// The dead brokers that have had their attempt at a rebalance.
+    /// The dead brokers for which a rebalance was already attempted.
     private List<BrokerId> attempted = List.of();
     /// The brokers that the active automatic rebalance empties.
     private final Durations<BrokerId> emptying = new Durations<>();

@@ -22,9 +22,9 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
         OPEN,
         /// Keeps its replicas and takes no others: it is cordoned, or a disk has failed.
         CLOSED,
-        /// Is fenced, draining or silent, and keeps its replicas.
+        /// The broker is fenced, draining or silent, and keeps its replicas.
         AWAY,
-        /// Must give up all its replicas.
+        /// The broker must give up all its replicas.
         LEAVING
     }
 
@@ -46,7 +46,7 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
             long sizeBytes,
             Survey.Traffic traffic,
             boolean movable) {
-        /// Returns what the leader sends to readers and followers.
+        /// Returns the bytes per second that the leader sends to readers and followers.
         long sentBytesPerSecond() {
             return traffic.read() + traffic.written() * (replicas.size() - 1);
         }

@@ -4,7 +4,7 @@ import io.weirlog.metadata.balance.Layout.Replica;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
-/// Chooses the broker for a replica that must leave its own.
+/// Chooses the broker for a replica that must leave its current broker.
 final class Destinations {
     private final Layout layout;
     private final double replicaBytesMean;

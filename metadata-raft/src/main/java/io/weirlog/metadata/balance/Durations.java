@@ -10,7 +10,7 @@ import java.util.Map;
 final class Durations<T> {
     private final Map<T, Long> sinceMillis = new LinkedHashMap<>();
 
-    /// The condition holds for these now, and for no others.
+    /// Records that the condition now holds for exactly these items.
     void update(Collection<T> things, long nowMillis) {
         sinceMillis.keySet().retainAll(new HashSet<>(things));
         things.forEach(thing -> sinceMillis.putIfAbsent(thing, nowMillis));

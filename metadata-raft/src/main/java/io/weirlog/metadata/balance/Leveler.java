@@ -32,7 +32,7 @@ final class Leveler {
 
     /// Something that can move between bins.
     abstract static class Item {
-        /// One for each dimension.
+        /// The item's weight in each dimension.
         final double[] weights;
 
         private int position;

@@ -15,7 +15,7 @@ import io.weirlog.storage.v1.ReviewStage;
 import io.weirlog.storage.v1.ReviewStep;
 import java.util.ArrayList;
 
-/// The history and its recoveries, in commands, events and snapshots.
+/// Encodes the history and its recoveries, in commands, events and snapshots.
 public final class HistoryCodec {
     private static final StoredEnum<PartitionReview.Stage, ReviewStage> STAGES =
             new StoredEnum<>(PartitionReview.Stage.class, ReviewStage.class, "REVIEW_STAGE_");

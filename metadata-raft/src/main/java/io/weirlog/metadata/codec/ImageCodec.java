@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The parts of the state, as snapshots and events hold them.
+/// Encodes the parts of the metadata state for snapshots and events.
 final class ImageCodec {
     private ImageCodec() {}
 

@@ -15,7 +15,7 @@ import io.weirlog.storage.v1.IsrRefusal;
 import io.weirlog.storage.v1.IsrResultRecord;
 import java.util.ArrayList;
 
-/// Changes of in-sync sets, and the answers to them.
+/// Encodes changes of in-sync sets and their results.
 final class IsrCodec {
     private static final String REASON_PREFIX = "ISR_REFUSAL_";
 

@@ -81,7 +81,7 @@ public sealed interface HistoryRequest {
         SET_ASIDE
     }
 
-    /// An operator goes on without the brokers that are out of service.
+    /// An operator continues the recovery without the brokers that are out of service.
     record Proceed() implements HistoryRequest {}
 
     /// An operator chooses the log with which a stopped partition resumes.

@@ -317,7 +317,7 @@ public sealed interface MetadataCommand {
     /// Raises the cluster's feature level irreversibly. All nodes must support the new level.
     record FinalizeFeatureLevel(RequestId requestId, int level) implements MetadataCommand {}
 
-    /// Changes who may do what: a user, a token, rules or a quota.
+    /// Changes a user, a token, access rules or a quota.
     record AlterAccess(RequestId requestId, AccessRequest request) implements MetadataCommand {}
 
     /// Detects diverged voters without changing the metadata (M2). Each voter records the hash of its state at this

@@ -36,7 +36,7 @@ public sealed interface MetadataReply {
         }
     }
 
-    /// The ids from `first` on, `count` of them.
+    /// A block of `count` producer ids that starts at `first`.
     record ProducerIdsAllocated(long first, int count, long index) implements MetadataReply {}
 
     /// The command was applied, or the state was already as requested.

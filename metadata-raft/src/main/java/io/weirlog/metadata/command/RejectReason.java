@@ -54,7 +54,7 @@ public enum RejectReason {
     INVALID_QUOTA,
     /// The topics with a prefix would have more partitions than their quota allows.
     QUOTA_FULL,
-    /// No role can have that name.
+    /// The role's name is invalid.
     INVALID_ROLE,
     ROLE_ALREADY_EXISTS,
     ROLE_NOT_FOUND,

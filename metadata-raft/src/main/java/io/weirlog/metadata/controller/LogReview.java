@@ -191,7 +191,7 @@ public final class LogReview {
         return !haveEqualBatch(one, other).orElse(true);
     }
 
-    /// Empty if one of the two no longer has the batch.
+    /// Returns whether two logs agree on their last common batch, or empty if either no longer has it.
     private static Optional<Boolean> haveEqualBatch(Log one, Log other) {
         long offset = commonEnd(one, other);
         var first = one.checksums().get(offset);

@@ -31,7 +31,7 @@ public final class RecentChanges {
         record Change(long index, List<MetadataEvent> events) implements Next {}
     }
 
-    /// @param eventsMax events kept at most
+    /// @param eventsMax the maximum number of events to keep
     public RecentChanges(int eventsMax) {
         this.eventsMax = eventsMax;
     }

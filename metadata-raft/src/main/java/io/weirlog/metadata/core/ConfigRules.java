@@ -40,7 +40,7 @@ public final class ConfigRules {
                 : name;
     }
 
-    /// Returns what is wrong with `configs` without [LenientConfigs].
+    /// Returns the problems of `configs` without [LenientConfigs].
     public static List<String> strictProblems(Map<String, String> configs, int replicationFactor, int featureLevel) {
         var found = TopicConfigs.problems(configs, featureLevel);
         if (found.isEmpty() && configs.containsKey(TopicConfigs.MIN_INSYNC_REPLICAS)) {

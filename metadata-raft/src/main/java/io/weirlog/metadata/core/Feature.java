@@ -127,7 +127,7 @@ public enum Feature {
         this.change = change;
     }
 
-    /// Whether a cluster that works at `featureLevel` has it.
+    /// Whether a cluster that works at `featureLevel` has this feature.
     public boolean isIn(int featureLevel) {
         return featureLevel >= since;
     }

@@ -51,7 +51,7 @@ public final class LenientConfigs {
         return WITHOUT_EFFECT;
     }
 
-    /// Returns what is wrong with a config that a client names, in a cluster that has the feature.
+    /// Returns the problems of a config that a client names, in a cluster that has the feature.
     public static Optional<String> problem(String name, String value) {
         // An empty policy neither deletes nor compacts.
         if (name.equals(TopicConfigs.CLEANUP_POLICY) && value.isEmpty()) {

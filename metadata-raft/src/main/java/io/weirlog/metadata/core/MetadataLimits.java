@@ -90,7 +90,7 @@ public final class MetadataLimits {
 
     public static final int TOKEN_DESCRIPTION_CHARS_MAX = 250;
 
-    /// RFC 7677.
+    /// The minimum that RFC 7677 recommends.
     public static final int SCRAM_ITERATIONS_MIN = 4_096;
 
     /// Bounds the hashing for each login: by the client, or by the broker if it receives the plain password.

@@ -25,7 +25,7 @@ public sealed interface ReassignmentPlan {
 
     record Refused(RejectReason reason, String message) implements ReassignmentPlan {}
 
-    /// @param topic its name
+    /// @param topic the topic's name
     record Move(TopicPartition partition, String topic, List<BrokerId> current, List<BrokerId> target) {}
 
     /// Plans to spread a topic over exactly these brokers.

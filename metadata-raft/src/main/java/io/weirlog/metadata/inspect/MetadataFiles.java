@@ -160,7 +160,7 @@ public final class MetadataFiles {
         }
     }
 
-    /// Oldest first.
+    /// Returns the snapshots, oldest first.
     List<Snapshot> snapshots() throws IOException {
         var directory = group.resolve("sm");
         var found = new ArrayList<Snapshot>();

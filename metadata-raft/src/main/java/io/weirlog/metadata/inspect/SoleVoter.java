@@ -35,7 +35,7 @@ public final class SoleVoter {
     public record Result(BrokerId voter, List<BrokerId> former, long index, long term, boolean recovers) {}
 
     /// @param dryRun whether to only report the result, without changing anything
-    /// @throws MetadataFilesException if it cannot go on alone; nothing was changed
+    /// @throws MetadataFilesException if the voter cannot continue alone; nothing was changed
     public static Result make(Path folder, boolean dryRun) throws IOException, MetadataFilesException {
         return StoppedNode.change(folder, metadata -> make(metadata, MetadataFiles.open(metadata), dryRun));
     }

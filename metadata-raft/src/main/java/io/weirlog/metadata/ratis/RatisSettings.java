@@ -17,7 +17,7 @@ import org.apache.ratis.util.TimeDuration;
 /// Ratis' settings. All nodes of a cluster must have the same.
 final class RatisSettings {
     private static final SizeInBytes APPENDER_BYTES_MAX = SizeInBytes.valueOf("4MB");
-    /// Ratis wants a message to be larger than what it carries by a megabyte or more.
+    /// Ratis requires the message limit to exceed the payload by at least a megabyte.
     private static final SizeInBytes MESSAGE_BYTES_MAX = SizeInBytes.valueOf("8MB");
     /// Must hold one entry of the largest size.
     private static final SizeInBytes WRITE_BUFFER_BYTES = SizeInBytes.valueOf("5MB");

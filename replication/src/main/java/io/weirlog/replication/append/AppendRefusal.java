@@ -47,7 +47,7 @@ public sealed interface AppendRefusal {
     /// A recovery is taking the newer heads of the archive. The writer may try again.
     record Paused() implements AppendRefusal {}
 
-    /// The deadline passed while it waited for its turn.
+    /// The deadline passed while the append waited for its turn.
     record TimedOut() implements AppendRefusal {}
 
     /// The log takes no more writes until it is recovered.

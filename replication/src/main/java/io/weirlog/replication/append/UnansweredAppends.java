@@ -31,7 +31,7 @@ public final class UnansweredAppends<M> {
         ANSWERED
     }
 
-    /// One append, and the completion that the shard sees of it.
+    /// One append, with the completion callback that the shard uses for it.
     public final class Entry implements AppendProgress {
         private final M member;
         private final AppendCommand original;

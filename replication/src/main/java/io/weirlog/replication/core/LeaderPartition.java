@@ -291,7 +291,8 @@ public class LeaderPartition {
                 candidate = end.get().isBefore(candidate) ? end.get() : candidate;
             }
         }
-        // A new leader has not heard from everyone: the minimum may lag, the watermark must not.
+        // A new leader has not heard from every follower, so the minimum may be too low. The watermark must never go
+        // back.
         if (candidate.isAfter(highWatermark)) {
             highWatermark = candidate;
             Invariant.check(!highWatermark.isAfter(log.end()), "R7: %s is past %s", highWatermark, log.end());

@@ -29,7 +29,7 @@ public final class TokenBucket {
         unusedNanos = Math.min(nanosMax, unusedNanos + (atNanos - nowNanos));
         nowNanos = atNanos;
         long tokens = (long) (perSecond * (unusedNanos / NANOS_PER_SECOND));
-        // Rounded up: nothing is given out twice.
+        // Round up, so that no token is issued twice.
         unusedNanos = Math.max(0, unusedNanos - (long) Math.ceil(tokens * NANOS_PER_SECOND / perSecond));
         return tokens;
     }

@@ -63,7 +63,7 @@ public final class DataDirectories {
         this.uncertain = new UncertainLogs(absent);
     }
 
-    /// Looks through the folders, and makes those that are not there.
+    /// Scans the data directories, and creates missing ones.
     public static DataDirectories scan(Storage storage, List<DataDirectory> directories, AbsentDirectories absent) {
         var result = new DataDirectories(storage, absent);
         directories.forEach(directory -> result.folders.put(directory.path(), directory.problem()));
@@ -211,7 +211,7 @@ public final class DataDirectories {
                 .count();
     }
 
-    /// A partition has left its directory, which is no longer there under its name.
+    /// Records that a partition's directory no longer exists under its name.
     public synchronized void left(Path directory) {
         var name = nameOf(directory);
         if (uncertain.dropCopy(name, directory)) {

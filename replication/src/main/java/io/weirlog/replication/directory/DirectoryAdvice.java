@@ -10,7 +10,7 @@ public record DirectoryAdvice(String directory, String cause, String remedy) {
         return cause + ". What to do: " + remedy;
     }
 
-    /// The directory's line among a broker's failed ones.
+    /// Returns the directory's entry for the list of a broker's failed directories.
     public String text() {
         return directory + ": " + problem();
     }

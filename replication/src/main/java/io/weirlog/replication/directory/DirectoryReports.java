@@ -87,7 +87,7 @@ public final class DirectoryReports {
                 && known.folderOf().apply(log.id()).isEmpty();
     }
 
-    /// @param target empty unless the log is durably there
+    /// @param target the destination, or empty unless the log is durable there
     public synchronized void moveEnded(Optional<Path> target) {
         var ended = leaving;
         leaving = null;

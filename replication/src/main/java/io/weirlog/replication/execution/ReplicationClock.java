@@ -1,6 +1,6 @@
 package io.weirlog.replication.execution;
 
-/// Time as partitions see it.
+/// The clocks that partitions use.
 public interface ReplicationClock {
     ReplicationClock SYSTEM = new ReplicationClock() {
         @Override

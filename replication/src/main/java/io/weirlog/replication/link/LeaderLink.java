@@ -41,7 +41,7 @@ public final class LeaderLink {
     /// The least credit that is added to other messages. It costs the leader as much work as an acknowledgement.
     private static final long CREDIT_BESIDE_BYTES_MIN = 256 << 10;
 
-    /// Half of what a leader's broker may have in flight.
+    /// Half of the bytes that a leader's broker may have in flight.
     private static final long STALLED_BYTES_MIN = 2 << 20;
 
     private static final long STALLED_MILLIS_MIN = 500;
@@ -79,11 +79,11 @@ public final class LeaderLink {
 
         record Say(ToLeader message) implements Step {}
 
-        /// There is much credit to give back.
+        /// Enough credit has accumulated to return it to the leader.
         record GiveBack() implements Step {}
     }
 
-    /// One stream.
+    /// One stream to the leader's broker.
     private final class Connection implements ReplicaTransport.Listener {
         private @Nullable Outbound<ToLeader> outbound;
         private volatile boolean heard;

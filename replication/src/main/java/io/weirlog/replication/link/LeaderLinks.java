@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// The links to all brokers that lead what this one follows.
+/// The links to the leaders of all partitions that this broker follows.
 public final class LeaderLinks implements AutoCloseable {
     private final ReplicaTransport transport;
     private final LeaderLink.Timing timing;

@@ -30,7 +30,7 @@ final class Outbox<M> {
     private final Executor patient;
     private final BooleanSupplier mayBlock;
     private final Consumer<List<M>> work;
-    /// Held for a few instructions only: the work is done outside of it.
+    /// Guards only the queue. Messages are processed outside the lock.
     private final ReentrantLock lock = new ReentrantLock();
 
     private LinkedHashMap<Object, M> waiting = new LinkedHashMap<>();
@@ -145,7 +145,7 @@ final class Outbox<M> {
             try {
                 work.accept(messages);
             } catch (RuntimeException | OutOfMemoryError e) {
-                // Otherwise whatever is put in from now on would wait for ever.
+                // Keep running after a failure, or later messages would never be processed.
                 LOG.error("{} messages were not processed", messages.size(), e);
             }
         }

@@ -10,7 +10,7 @@ public sealed interface ToFollower {
     /// Any message other than batches.
     record Say(TopicPartition partition, LeaderMessage message) implements ToFollower {}
 
-    /// Batches as they lie in the log. Whoever sends them closes the slice.
+    /// Batches as the log stores them. The sender closes the slice.
     record Log(TopicPartition partition, StreamSession session, LogSlice slice, LeaderMessage.Progress progress)
             implements ToFollower {}
 

@@ -148,7 +148,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
                 () -> unclaimed.get().run());
     }
 
-    // On the owner's thread.
+    // The following methods run on the owner's thread.
 
     @Override
     public void synced() {
@@ -380,7 +380,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         return false;
     }
 
-    /// Returns what the owner does next.
+    /// Appends the batches, and returns the continuation for the owner thread.
     private Runnable append(ByteBuffer batches) throws IOException {
         try {
             log.appendAsFollower(batches);

@@ -59,7 +59,7 @@ public final class LogMaintenance {
         this.diskFailures = diskFailures;
     }
 
-    /// Deletes what is older or more than the topic keeps.
+    /// Deletes the records that exceed the topic's retention time or size.
     ///
     /// @param trustedMillis see [ReplicationClock#retentionMillis]
     public void applyRetention(long trustedMillis) {
@@ -190,7 +190,7 @@ public final class LogMaintenance {
     }
 
     private void confirmed() {
-        // A later tick applies it if the log is busy now.
+        // A later tick applies the head if the log is busy now.
         appliedHead = Optional.empty();
         applyLocally(clock.wallMillis());
         var resume = resumeRepair;

@@ -22,7 +22,7 @@ final class LogWork {
     /// A change of the log.
     @FunctionalInterface
     interface Step {
-        /// Runs off the owner's thread, and returns what the owner does afterwards.
+        /// Runs off the owner's thread, and returns a continuation for the owner thread.
         Runnable run() throws IOException;
     }
 

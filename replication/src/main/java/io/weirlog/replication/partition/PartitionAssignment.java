@@ -122,7 +122,7 @@ public record PartitionAssignment(
         return metadata.partitionEpoch() == 0 && metadata.leaderEpoch().value() == 0;
     }
 
-    /// The directory's name, and the name by which people know it: `orders-3`.
+    /// Returns the partition's display and directory name, such as `orders-3`.
     public String displayName() {
         return topic + "-" + id.partition();
     }

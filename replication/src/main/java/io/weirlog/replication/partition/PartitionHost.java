@@ -124,7 +124,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         return new LogHandover(log, roles, published, turn, diskFailures, repairs);
     }
 
-    // Any thread.
+    // Any thread may call the following methods.
 
     public PartitionView view() {
         return published.current();

@@ -77,7 +77,7 @@ public sealed interface PartitionView {
         /// The suffix of the message of a replica that resumes by itself once its disk has room.
         static final String UNTIL_ROOM = "once there is room";
 
-        /// Whether only its disk is full.
+        /// Returns whether the only problem is a full disk.
         public boolean awaitsRoom() {
             return message.endsWith(UNTIL_ROOM);
         }

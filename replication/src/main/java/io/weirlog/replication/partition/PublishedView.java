@@ -17,14 +17,14 @@ final class PublishedView {
     private final WatermarkWatchers stableWatchers = new WatermarkWatchers();
     private volatile PartitionView view = new PartitionView.Opening();
     private volatile Map<BrokerId, ReplicaLag> lags = Map.of();
-    /// Written by the owner. It outlives roles, and views that do not show it.
+    /// Only the owner thread writes this value. It outlives roles, and views that have no watermark.
     private volatile Offset highWatermark = Offset.ZERO;
 
     PublishedView(String name) {
         this.name = name;
     }
 
-    // Any thread.
+    // Any thread may call the following methods.
 
     PartitionView current() {
         return view;

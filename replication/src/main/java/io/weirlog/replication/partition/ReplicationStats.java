@@ -85,7 +85,8 @@ public final class ReplicationStats {
         long first = known == null || known.isOverAt(now) ? now : known.firstNanos();
         disputes.put(what, new Dispute(first, now));
         if (disputes.size() > DISPUTES_MAX) {
-            // Running disputes stay. If they displaced each other, none would last.
+            // Prefer to keep the ongoing disputes. If they evicted each other, none would last long enough to be
+            // counted.
             var quietest = disputes.firstEntry();
             disputes.remove(quietest.getValue().isOverAt(now) ? quietest.getKey() : what);
         }

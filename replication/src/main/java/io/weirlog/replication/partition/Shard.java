@@ -76,7 +76,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         /// Times out the requests that are past their deadline.
         void expire(long nowNanos);
 
-        /// Stops serving: it has failed.
+        /// Takes the partition offline after a failure.
         void stop(String message);
 
         /// Handles the error that the JVM throws when a mapped page cannot be read or written, if the log did not catch
@@ -253,7 +253,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         waiting.remove(member);
     }
 
-    /// Lets the owner finish what it has and waits for its end.
+    /// Lets the owner thread finish its queued work, and waits for it to end.
     @Override
     public void close() {
         closing = true;

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /// Creates and closes the [Journal] of a data directory. A directory with few small syncs never pays for one.
 final class DiskJournal {
     private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
-    /// About what the device writes for one sync of a file. The journal is created once small syncs have cost as much.
+    /// The approximate bytes that the device writes for one sync of a file. The journal is created once small syncs
+    /// have cost as much.
     private static final int SYNC_COST_BYTES = 16 << 10;
 
     private static final long CLOSE_MILLIS_MAX = 10_000;

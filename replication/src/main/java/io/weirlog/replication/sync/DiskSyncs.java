@@ -90,7 +90,7 @@ final class DiskSyncs {
         begin();
     }
 
-    /// One turn.
+    /// Runs one turn of syncs.
     private void run() {
         var turn = Optional.<SyncQueue.Turn>empty();
         var begunNanos = nanoTime.getAsLong();
@@ -127,7 +127,7 @@ final class DiskSyncs {
         } catch (IOException e) {
             waiting.failed(e);
         } catch (IllegalStateException e) {
-            // Closed meanwhile.
+            // The log was closed meanwhile.
             waiting.failed(new IOException(e));
         }
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// A shared call covers all writes before it began, which includes those of every waiter. If it fails, the whole group
 /// gets the failure and sharing stops for good, because a later call would not report the lost writes again.
 final class SyncGroup implements Closeable {
-    /// Syncs what its thread has written.
+    /// Syncs the calling thread's own writes.
     @FunctionalInterface
     interface Single {
         void sync() throws IOException;

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The logs of one data directory that wait to become durable. Each stands in it at most once, and not while it is
-/// synced, so it never holds more than there are partitions. Not thread-safe.
+/// The logs of one data directory that wait to become durable. Each is queued at most once, and not while it is synced,
+/// so it never holds more than there are partitions. Not thread-safe.
 ///
 /// ```
 /// state    next turn                          until it ends

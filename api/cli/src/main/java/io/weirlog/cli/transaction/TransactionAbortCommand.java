@@ -37,7 +37,11 @@ final class TransactionAbortCommand extends ClientCommand {
     }
 
     static final class LeftOpen {
-        @Option(names = "--topic", required = true, paramLabel = "NAME", description = "The topic in which the transaction is open.")
+        @Option(
+                names = "--topic",
+                required = true,
+                paramLabel = "NAME",
+                description = "The topic in which the transaction is open.")
         private String topic = "";
 
         @Option(names = "--partition", required = true, paramLabel = "N", description = "The partition of that topic.")

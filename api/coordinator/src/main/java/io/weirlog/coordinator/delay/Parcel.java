@@ -12,7 +12,7 @@ public record Parcel(Address address, long dueMillis, int postponements, Content
     /// @param metadataIndex an index at which the topic existed. Only later metadata can show that it is deleted.
     public record Address(TopicPartition partition, String topic, long metadataIndex) {}
 
-    /// @param batchBytes an upper bound of what the records take in a batch, without its header
+    /// @param batchBytes an upper bound of the records' size in a batch, without its header
     /// @param keyless whether any record lacks a key
     public record Content(ByteString records, int count, int batchBytes, boolean keyless) {}
 

@@ -7,7 +7,7 @@ import java.util.List;
 public interface StepLog {
     sealed interface Entry {}
 
-    /// @param enteredMillis when the leader appended it
+    /// @param enteredMillis when the leader appended the parcel
     record Held(long offset, long enteredMillis, Parcel parcel) implements Entry {}
 
     /// @param cursor all parcels before this offset have left the step
@@ -27,7 +27,7 @@ public interface StepLog {
     /// All transactions before this offset are decided.
     long stableOffset();
 
-    /// Includes what is not committed yet.
+    /// Returns the log end offset, including uncommitted records.
     long endOffset();
 
     /// Reads a bounded number of committed entries.

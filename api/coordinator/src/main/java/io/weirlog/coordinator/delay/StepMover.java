@@ -78,7 +78,7 @@ public final class StepMover {
 
     /// Returns whether the log is still in the leader epoch of the move's checkpoint. Thread-safe.
     ///
-    /// @param leaderEpoch in which the move's checkpoint was appended
+    /// @param leaderEpoch the epoch in which the move's checkpoint was appended
     public boolean mayCommit(int leaderEpoch) {
         return leaderEpoch == log.leaderEpoch();
     }

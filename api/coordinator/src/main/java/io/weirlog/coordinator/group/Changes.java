@@ -66,7 +66,7 @@ final class Changes {
         answers.add(new GroupResult.Answer(requestNumber, reply));
     }
 
-    /// Whether a step that nobody waits for should stop here and go on later.
+    /// Whether a background step has reached its record limit, and should continue later.
     boolean isLarge() {
         return records >= GroupConfig.RECORDS_PER_TICK;
     }

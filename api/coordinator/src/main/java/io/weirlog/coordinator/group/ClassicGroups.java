@@ -149,7 +149,7 @@ final class ClassicGroups {
         return new ClassicGroup(id, changes.caller().user(), store, config, rules);
     }
 
-    /// The answer, or empty if it waits for the leader's assignments.
+    /// Returns the reply, or empty if the request waits for the leader's assignments.
     Optional<GroupReply> sync(RequestNumber requestNumber, ClassicRequest.Sync sync, Changes changes) {
         return askAs(
                 sync.member(),

@@ -24,7 +24,7 @@ final class ClassicJoin {
         this.changes = changes;
     }
 
-    /// The answer, or empty if it waits for the next generation.
+    /// Returns the reply, or empty if the request waits for the next generation.
     Optional<GroupReply> answer() {
         var hasId = join.idSource() == IdSource.CLIENT;
         var former =

@@ -32,7 +32,7 @@ public record ClassicMetadata(
         topics = Collections.unmodifiableSet(new TreeSet<>(topics));
     }
 
-    /// The size of its texts and metadata.
+    /// Returns the size of the member's strings and protocol metadata.
     long bytes() {
         long bytes = (long) clientId.length() + clientHost.length() + protocolType.length();
         for (var protocol : protocols) {

@@ -12,7 +12,7 @@ public sealed interface ClassicReply {
     ///
     /// @param protocol the chosen protocol, which all members support
     /// @param leader the member that computes the assignment
-    /// @param members all of them for the leader, nobody for the others
+    /// @param members all members in the leader's reply; otherwise empty
     /// @param isAssigned true if a returning leader must skip the assignment, because all members already have one
     record Joined(
             MemberId member,

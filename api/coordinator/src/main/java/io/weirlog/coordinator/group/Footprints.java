@@ -5,7 +5,7 @@ package io.weirlog.coordinator.group;
 /// Every record repeats its group's id. Each part therefore also counts the excess of a very long id, so that the
 /// records that rewrite or delete a group are as bounded as its state.
 final class Footprints {
-    /// One partition in a member's target, and again in its assignment.
+    /// The heap size of one partition in a member's target, and again in its assignment.
     static final long PARTITION_BYTES = 180;
 
     static final long ENDED_TRANSACTION_BYTES = 112;
@@ -18,7 +18,7 @@ final class Footprints {
 
     private static final long CLASSIC_GROUP_BYTES = 1_200;
     private static final long CLASSIC_MEMBER_BYTES = 900;
-    /// An object with its array or entry, such as a string in a list.
+    /// The heap size of an object with its array or entry, such as a string in a list.
     private static final long ITEM_BYTES = 88;
     /// The keys of a member's three records and of its session each have a copy of its id.
     private static final int MEMBER_ID_COPIES = 4;
@@ -34,7 +34,7 @@ final class Footprints {
         return bytes;
     }
 
-    /// A member without its partitions.
+    /// The heap size of a member without its partitions.
     static long member(GroupId group, MemberId id, MemberMetadata metadata) {
         long bytes = MEMBER_BYTES + MEMBER_ID_COPIES * (text(id.value()) + idExcess(group));
         bytes += text(metadata.clientId()) + text(metadata.rack());
@@ -55,7 +55,7 @@ final class Footprints {
         return PENDING_BYTES + offset(group, note);
     }
 
-    /// A classic group without its members.
+    /// The heap size of a classic group without its members.
     static long classicGroup(GroupId id) {
         return CLASSIC_GROUP_BYTES + 2 * text(id.value());
     }

@@ -142,7 +142,7 @@ final class Group {
         return meta.isPresent() && !meta().hasMembers() && members.isEmpty() && offsets.isEmpty() && pending.isEmpty();
     }
 
-    /// Whether every member owns just what it should.
+    /// Whether every member owns exactly its target assignment.
     boolean isStable() {
         return members.keySet().stream().allMatch(this::isSettled);
     }
@@ -235,7 +235,8 @@ final class Group {
         }
     }
 
-    /// The later owner wins. In a replay compaction may have removed the record in which the former one let go.
+    /// The later owner wins. In a replay compaction may have removed the record in which the former owner released
+    /// the partition.
     private void putCurrent(MemberId member, CurrentAssignment current) {
         removeCurrent(member);
         currents.put(member, current);

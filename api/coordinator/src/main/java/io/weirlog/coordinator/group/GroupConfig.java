@@ -95,7 +95,7 @@ public record GroupConfig(
                 blankGroupMillis);
     }
 
-    /// How often to look for what has expired.
+    /// The interval between checks for expired offsets and groups.
     long expiryCheckMillis() {
         return Math.clamp(offsetsRetentionMillis / 10, 1, EXPIRY_CHECK_MILLIS_MAX);
     }

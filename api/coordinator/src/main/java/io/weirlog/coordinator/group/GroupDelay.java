@@ -50,7 +50,7 @@ public sealed interface GroupDelay {
         }
     }
 
-    /// The members of a classic group wait for its leader to say who gets what.
+    /// The members of a classic group wait for its leader to send the assignment.
     record Assigning(String cause, List<MemberId> leader) implements GroupDelay {
         public Assigning {
             leader = List.copyOf(leader);

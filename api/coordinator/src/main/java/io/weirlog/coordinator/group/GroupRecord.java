@@ -8,7 +8,7 @@ import java.util.TreeSet;
 /// A change of a group, as stored in the log. Each record carries the whole new value of its key, so a compacted log
 /// replays to the same state (G5).
 public sealed interface GroupRecord {
-    /// [GroupId#NONE] if it concerns no single group.
+    /// Returns the record's group, or [GroupId#NONE] if it concerns no single group.
     GroupId group();
 
     record GroupChanged(GroupId group, GroupMeta meta) implements GroupRecord {}

@@ -50,14 +50,14 @@ final class HeartbeatTracker {
         return sessions.getOrBegin(key, now.monotonicMillis()).silentMillis(now.monotonicMillis());
     }
 
-    /// How long the member has not acknowledged what was revoked; empty if nothing is.
+    /// Returns the age of the member's pending revocation, if it has one.
     OptionalLong heldMillis(MemberKey key, Moment now) {
         var session = sessions.getOrBegin(key, now.monotonicMillis());
         session.revoking(store.existing(key.group()).assignment(key.member()), now.monotonicMillis());
         return session.revokingMillis(now.monotonicMillis());
     }
 
-    /// How long the member may still take to acknowledge what was revoked; empty if nothing is.
+    /// Returns the time left for the member to acknowledge its pending revocation, if it has one.
     OptionalLong revokeMillis(MemberKey key, Moment now) {
         var held = heldMillis(key, now);
         var max = store.existing(key.group()).metadata(key.member()).rebalanceMillis();

@@ -3,7 +3,7 @@ package io.weirlog.coordinator.group;
 import java.util.ArrayList;
 import java.util.Optional;
 
-/// Removes committed offsets, and groups with all that they have.
+/// Deletes committed offsets and whole groups.
 final class OffsetDeletions {
     private final GroupStore store;
     private final SubscribedTopics topics;

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// Committed offsets: storing and reading them.
+/// Stores and reads committed offsets.
 final class Offsets {
     private final GroupMemory memory;
     private final GroupStore store;

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// The sessions of all members, and who is due next.
+/// Holds the members' sessions and their deadlines.
 final class Sessions {
     private final NavigableMap<MemberKey, Session> sessions = new TreeMap<>();
     private final Timetable<MemberKey> deadlines = new Timetable<>();

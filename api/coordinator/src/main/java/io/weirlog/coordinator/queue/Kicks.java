@@ -168,7 +168,7 @@ final class Kicks {
         beganMillis = changes.nowMillis();
         lettersBefore = meta.letters();
         isDisturbed = false;
-        // The complement keeps these tickets apart from those of the feed.
+        // The bitwise complement keeps these tickets apart from those of the feed.
         var begun = new LetterScan(queue, goal, () -> ~(meta.incarnation() + tickets++), beganMillis);
         if (waiting.isEmpty() && meta.kicks() > 0) {
             begun.restrictTo(meta.letterState().owed().ends());

@@ -100,7 +100,8 @@ final class Letters {
         }
     }
 
-    /// Finishes records whose mover has committed. A redriven letter is no job: the new record in its topic is one.
+    /// Finishes records whose mover has committed. A redriven letter does not count as a job, but its new record in
+    /// the original topic does.
     void moved(OpenSlot open, Changes changes) {
         boolean redriven = open.slot().death().equals(Optional.of(REDRIVEN));
         queue.settling().finish(open, redriven ? Totals.Kind.SKIPPED : Totals.Kind.DEAD, changes);

@@ -13,7 +13,7 @@ final class Parking {
     private static final int STEPS_PER_WAIT = 16;
 
     private static final int ROOM_PER_WAITING_JOB = 8;
-    /// Parked jobs get slots for the movers up to this number of dying ones.
+    /// The target number of dying jobs in slots. Parked jobs are reopened for the movers until it is reached.
     private static final int DYING_JOBS_TARGET = 1000;
 
     private final WorkQueue queue;

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 /// From feature level 4 on, a queue's offers, pages and slots are each limited to a multiple of the memory that is
 /// still free. So the largest stops growing first, and leaves room for the other kinds and queues.
 final class QueueMemory {
-    /// A leased slot with its own lease, its key and its entries in all indexes.
+    /// The heap size of a leased slot with its own lease, its key and its entries in all indexes.
     static final int RECORD_BYTES = 768;
 
-    /// A page with its entries in all indexes, but without its offsets.
+    /// The heap size of a page with its entries in all indexes, but without its offsets.
     static final int PAGE_BYTES = 560;
 
     static final int RECORDS_MIN = 8;

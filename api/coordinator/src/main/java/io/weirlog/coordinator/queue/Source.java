@@ -51,7 +51,7 @@ final class Source {
     private String topic = "";
     private int priority;
     private long turn;
-    /// The takes in a row that retries have filled before a new job had its turn.
+    /// The number of consecutive takes that retries filled before any new job was leased.
     private long crowdedTakes;
 
     private boolean ofDeadTopic;

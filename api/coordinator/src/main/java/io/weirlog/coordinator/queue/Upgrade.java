@@ -24,7 +24,8 @@ final class Upgrade {
         queue.sources().forEach(source -> keepSuspects(queue, source, changes));
     }
 
-    /// Records that ran alone go on doing so, if their last lease has expired. Only such a lease stays in its slot.
+    /// Marks records as suspects if they ran alone and their last lease expired. Only an expired lease stays in its
+    /// slot.
     private static void keepSuspects(WorkQueue queue, Source source, Changes changes) {
         for (var open : source.slots()) {
             var slot = open.slot();

@@ -2,7 +2,7 @@ package io.weirlog.coordinator.transaction;
 
 /// Estimates the heap that state takes, with its places in all indexes. The estimates assume compressed pointers.
 final class Footprints {
-    /// A producer that carries out Writes, without its partitions.
+    /// The heap size of a producer that carries out Writes, without its partitions.
     static final long WRITER_BYTES = 512;
     /// A partition of a transaction that is open or ending.
     static final long PARTITION_BYTES = 112;

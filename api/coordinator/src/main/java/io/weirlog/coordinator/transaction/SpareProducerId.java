@@ -17,7 +17,7 @@ final class SpareProducerId {
         id = OptionalLong.of(next);
     }
 
-    /// Empty if there is none at the moment.
+    /// Takes the spare producer id, or returns empty if none is available.
     Optional<Producer> take() {
         var taken = id;
         id = OptionalLong.empty();

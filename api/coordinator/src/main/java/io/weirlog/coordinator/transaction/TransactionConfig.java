@@ -54,7 +54,7 @@ public record TransactionConfig(
         return memoryBytes / MEMORY_PARTS * 4;
     }
 
-    /// How often to look for ids that nobody uses.
+    /// The interval between checks for idle transactional ids.
     long expiryCheckMillis() {
         return Math.clamp(idleMillisMax / 10, 1, EXPIRY_CHECK_MILLIS_MAX);
     }

@@ -6,7 +6,7 @@ public enum TransactionError {
     UNKNOWN_ID,
     /// Another instance has taken over.
     FENCED,
-    /// The producer has no transaction open there.
+    /// The producer has no transaction open in the partition.
     NOT_OPEN,
     /// The transaction was aborted, and not by its producer.
     ABORTED,
@@ -27,7 +27,7 @@ public enum TransactionError {
     SHARE_FULL,
     /// The id cannot be deleted, because its transaction is open or ending.
     IN_PROGRESS,
-    /// There is no producer id to be had at the moment.
+    /// No producer id is currently available.
     NO_PRODUCER_ID,
     /// The coordinator has not yet loaded its log or received the metadata.
     COORDINATOR_LOADING,

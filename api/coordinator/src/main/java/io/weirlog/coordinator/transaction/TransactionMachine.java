@@ -166,7 +166,7 @@ public final class TransactionMachine {
         changes.endPart();
     }
 
-    /// Empty if the request waits.
+    /// Returns the reply, or empty if the request must wait.
     private Optional<TransactionReply> answer(RequestNumber number, TransactionRequest request, Changes changes) {
         if (!isReady()) {
             return Optional.of(TransactionRefusals.refused(

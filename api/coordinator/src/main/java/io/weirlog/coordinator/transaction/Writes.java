@@ -60,7 +60,7 @@ final class Writes {
                         .flatMap(state -> openWrite(state).map(open -> new Holder(state.user(), open))));
     }
 
-    /// Returns the key under which the user's request is stored, or is to be.
+    /// Returns the storage key for a user's request.
     private WriteKey storedKey(WriteKey write, String user, boolean idsPerUser) {
         var own = write.of(user);
         // The other user's request may have been forgotten since, and this broker may not know the feature level yet.

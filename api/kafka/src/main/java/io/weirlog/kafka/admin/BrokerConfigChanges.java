@@ -30,7 +30,7 @@ final class BrokerConfigChanges {
         this.cordons = cordons;
     }
 
-    /// @param broker its id; empty text for the whole cluster
+    /// @param broker the broker's id; empty text for the whole cluster
     void alterConfigs(AdminCalls calls, String broker, Collection<AlterableConfig> changes, boolean validateOnly) {
         var node = broker.isEmpty() ? Optional.<BrokerId>empty() : Optional.of(id(broker));
         var settings = changes.stream()

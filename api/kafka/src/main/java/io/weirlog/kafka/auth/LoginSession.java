@@ -83,7 +83,7 @@ public final class LoginSession {
         this.beganNanos = dependencies.clock().nanoTime();
     }
 
-    /// Sets what runs at each login, on any thread.
+    /// Sets the action to run at each login. It may run on any thread.
     public void onLogin(Runnable action) {
         onLogin = action;
     }

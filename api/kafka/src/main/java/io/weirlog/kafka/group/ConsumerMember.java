@@ -32,7 +32,7 @@ record ConsumerMember(
                 union(assigned, current.revoking().navigableKeySet()));
     }
 
-    /// An upper bound of what the member holds when it sends a heartbeat.
+    /// An upper bound of the partitions that the member holds when it sends a heartbeat.
     ///
     /// @param inEpoch the epoch in the heartbeat
     /// @param reported the partitions in the heartbeat; empty if they have not changed

@@ -128,7 +128,7 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 all -> new OffsetFetchResponse.Builder(all).build(version).data());
     }
 
-    /// The one group of an older request, in the newer form.
+    /// Converts the single group of an older request to the batched form.
     private static OffsetFetchRequestGroup only(OffsetFetchRequestData request) {
         var topics = Optional.ofNullable(request.topics())
                 .map(named -> named.stream()

@@ -241,7 +241,7 @@ public final class KafkaSource implements AutoCloseable {
                 notes);
     }
 
-    /// Empty if the cluster has no such thing, or is too old to list it.
+    /// Returns empty if the cluster lacks the feature, or is too old to list it.
     private static <T> Optional<T> ifOffered(String what, KafkaFuture<T> answer) {
         try {
             return Optional.of(get(what + " cannot be listed", answer));

@@ -40,7 +40,7 @@ final class SourceQuotas {
         }
     }
 
-    /// "user=ann,client-id=<default>"
+    /// Returns text such as "user=ann,client-id=<default>"
     private static String text(ClientQuotaEntity entity) {
         return entity.entries().entrySet().stream()
                 .map(part -> part.getKey() + "=" + Objects.requireNonNullElse(part.getValue(), "<default>"))

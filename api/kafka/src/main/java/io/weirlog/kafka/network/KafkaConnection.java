@@ -266,7 +266,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void writeFailed(ChannelHandlerContext context, Throwable failure) {
-        // The parts behind the one that failed get the same cause.
+        // The response parts after the failed one fail with the same cause.
         if (!lostAnswer && DamagedLogException.isCauseOf(failure)) {
             lostAnswer = true;
             port.logDisconnect(session.client(), "its answer could not be finished: " + failure.getMessage());

@@ -216,7 +216,7 @@ final class PartitionFetcher {
 
     private FetchedPartition refused(TopicPartition id, FetchPartition wanted, ReadRefusal refusal) {
         if (refusal instanceof ReadRefusal.Truncated(var epoch, var endOffset)) {
-            // Only a client that named an epoch gets this, and it knows the field.
+            // Only a client that named an epoch gets this response, and it knows the field.
             return atOnce(answer(wanted)
                     .setDivergingEpoch(
                             new EpochEndOffset().setEpoch(epoch.value()).setEndOffset(endOffset.value())));

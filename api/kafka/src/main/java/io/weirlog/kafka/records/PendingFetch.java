@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 /// One Fetch. It reads all its partitions, and where that is less than the reader wants, waits until there is more and
 /// reads them again.
 public final class PendingFetch extends DelayedFetch<FetchedPartition> {
-    /// More would keep the network's thread from its other connections.
+    /// Reading more partitions inline would keep the network thread from its other connections.
     private static final int IN_PLACE_PARTITIONS_MAX = 100;
 
     private final Dependencies dependencies;

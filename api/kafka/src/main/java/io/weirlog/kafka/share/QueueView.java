@@ -27,7 +27,7 @@ record QueueView(Kind kind, QueueSettings settings, Set<String> topics, Set<Topi
         MISSING,
         /// The queue only stores configs, which in Kafka exist before their group and after it.
         CONFIGS,
-        /// A Kafka client has created it. Its members choose its topics.
+        /// A Kafka client created the group, and its members choose the topics.
         SHARE_GROUP,
         /// The group was created as a queue, with topics that an administrator chose.
         QUEUE

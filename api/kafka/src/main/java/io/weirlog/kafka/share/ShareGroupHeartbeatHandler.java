@@ -118,7 +118,7 @@ public final class ShareGroupHeartbeatHandler
                 : response;
     }
 
-    /// A heartbeat leaves out what has not changed.
+    /// A heartbeat leaves out unchanged fields.
     private ShareMembers.Profile profile(ShareGroupHeartbeatRequestData request, ClientIdentity client) {
         var known = request.memberEpoch() == JOINS
                 ? Optional.<ShareMembers.Profile>empty()

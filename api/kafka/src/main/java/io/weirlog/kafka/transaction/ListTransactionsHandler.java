@@ -66,7 +66,7 @@ public final class ListTransactionsHandler
         });
     }
 
-    /// A pattern must match the whole id. None, or an empty one, passes all.
+    /// A pattern must match the whole id. A null or empty pattern matches every id.
     private static Predicate<String> idFilter(@Nullable String pattern) {
         if (pattern == null || pattern.isEmpty()) {
             return _ -> true;

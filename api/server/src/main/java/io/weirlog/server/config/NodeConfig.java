@@ -219,7 +219,8 @@ public record NodeConfig(
     ///
     /// @param sessionTimeoutMillis how long a broker may be silent before it is fenced
     /// @param brokenStreamGraceMillis how long a broker has to reconnect after its connection broke
-    /// @param electionTimeoutMillis a controller that hears no active one for so long stands for election
+    /// @param electionTimeoutMillis a controller that has no contact with the active one for this long starts an
+    ///     election
     /// @param diskTimeoutMillis a disk that takes longer for a write or sync counts as failed for now
     public record Liveness(
             int sessionTimeoutMillis, int brokenStreamGraceMillis, int electionTimeoutMillis, int diskTimeoutMillis) {}

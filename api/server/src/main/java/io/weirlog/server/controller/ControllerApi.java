@@ -131,7 +131,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     try {
                         response.onError(Problems.toStatus(problem.get()));
                     } catch (IllegalStateException alreadyEnded) {
-                        // The controller had ended it.
+                        // The controller has already ended the stream.
                     }
                 }
                 if (refused) {
@@ -156,7 +156,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     try {
                         response.onCompleted();
                     } catch (IllegalStateException alreadyEnded) {
-                        // The controller had ended it.
+                        // The controller has already ended the stream.
                     }
                 }
             }

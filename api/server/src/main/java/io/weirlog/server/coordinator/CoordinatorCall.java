@@ -66,7 +66,7 @@ public record CoordinatorCall<M, A, Q, R>(
 
     @FunctionalInterface
     public interface Writer<M, A, R> {
-        /// @param reply one that is no refusal
+        /// @param reply a reply other than a refusal
         A write(M message, R reply, Leader coordinator, MetadataImage image);
     }
 }

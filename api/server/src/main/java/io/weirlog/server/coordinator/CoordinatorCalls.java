@@ -27,11 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Brings each request to its coordinator, here or at another broker, and asks again while there is none. Each may be
-/// asked twice: what the first one did, the second finds done.
+/// Routes each request to its local or remote coordinator, and retries while there is none. Requests may be delivered
+/// twice, so they must be idempotent.
 ///
-/// @param <Q> what the machines can be asked
-/// @param <R> what they answer
+/// @param <Q> the machines' request type
+/// @param <R> the machines' reply type
 public final class CoordinatorCalls<Q, R> {
     private static final long BACKOFF_MILLIS = 50;
 
@@ -166,7 +166,7 @@ public final class CoordinatorCalls<Q, R> {
         private M message;
         private final long deadlineNanos;
         private final boolean mayRelay;
-        /// Whether a coordinator may have done it without an answer.
+        /// Whether a coordinator may have applied the request without answering.
         private boolean mayBeDone;
         private final CompletableFuture<A> answer = new CompletableFuture<>();
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Finds out what keeps a user from doing something.
+/// Finds the reasons why an operation is denied to a user.
 public final class AccessCauses {
     private AccessCauses() {}
 

@@ -14,7 +14,7 @@ public sealed interface ArchiveFinding extends Finding {
 
     record StoreFails(BrokerId broker, String problem, Optional<Since> since) implements ArchiveFinding {}
 
-    /// A successor or another history of the cluster has its folder in the store.
+    /// A successor or another history of the cluster has taken over the cluster's folder in the store.
     record FolderTaken(String problem) implements ArchiveFinding {}
 
     /// @param problem the failure of an upload; empty if none failed

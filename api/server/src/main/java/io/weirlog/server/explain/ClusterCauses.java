@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Finds out what is wrong with brokers and controllers.
+/// Diagnoses the problems of brokers and controllers.
 public final class ClusterCauses {
     /// Shorter loading is not reported, because groups load briefly after every leader change.
     private static final Duration LOADING_MIN = Duration.ofSeconds(5);

@@ -39,7 +39,7 @@ public final class FindingTexts {
         return partitions.isEmpty() ? "its partitions" : names(partitions);
     }
 
-    /// "broker 1", or "brokers 1, 2".
+    /// Returns text such as "broker 1", or "brokers 1, 2".
     static String brokers(List<?> ids) {
         return (ids.size() == 1 ? "broker " : "brokers ") + names(ids);
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
-/// Finds out what is wrong with partitions.
+/// Diagnoses the problems of partitions.
 public final class PartitionCauses {
     private PartitionCauses() {}
 

@@ -65,7 +65,7 @@ public sealed interface PartitionFinding extends Finding {
 
         record Failed(String message) implements ReplicaTrouble {}
 
-        /// @param message how full it is
+        /// @param message how full the disk is
         record DiskFull(String message) implements ReplicaTrouble {}
 
         record Behind(ReplicaLag lag) implements ReplicaTrouble {}

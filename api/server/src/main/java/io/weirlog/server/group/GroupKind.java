@@ -16,7 +16,7 @@ import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Consumer groups as one kind of coordinators.
+/// The coordinator kind for consumer groups.
 public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply> {
     private static final Subject SUBJECT = new Subject("group", "groups", "group_id");
 

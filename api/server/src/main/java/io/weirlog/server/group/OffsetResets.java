@@ -51,7 +51,7 @@ public final class OffsetResets {
         this.clock = clock;
     }
 
-    /// One partition to set, with what was found for it so far.
+    /// A partition whose offset is being reset, with the lookup results so far.
     private static final class Wanted {
         final OffsetReset reset;
         Optional<CommittedOffset> committed = Optional.empty();

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 /// they are in sync half of the time.
 public final class FlappingReplicas implements MetadataListener {
     static final Duration WINDOW = Duration.ofMinutes(10);
-    /// High enough to ignore one or two restarts.
+    /// This threshold is high enough to ignore one or two restarts.
     static final int JOINS_MIN = 4;
     /// Only the latest joins are kept. A restart causes one join per replica, which adds up in a large cluster.
     private static final int JOINS_KNOWN_MAX = 20_000;
@@ -28,7 +28,7 @@ public final class FlappingReplicas implements MetadataListener {
 
     private record Join(TopicPartition partition, BrokerId replica, long atNanos) {}
 
-    /// @param nanoTime the system's, or a test's
+    /// @param nanoTime a monotonic clock
     public FlappingReplicas(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }

@@ -15,7 +15,7 @@ final class SeriesStore {
     static final int SLOTS = 240;
     static final int IDLE_SLOTS_MIN = 20;
 
-    /// A map entry, a key, a topic id and their headers.
+    /// The heap size of a map entry, a key, a topic id and their headers.
     private static final int OVERHEAD_BYTES = 256;
 
     private final int width;
@@ -34,7 +34,7 @@ final class SeriesStore {
         /// NaN as the first value of a slot means that it was not measured.
         private final float[] ring = new float[SLOTS * width];
         private long lastSlot;
-        /// The slot of its creation, or of the last value other than zero.
+        /// The slot in which the series was created, or of the last value other than zero.
         private long activeSlot;
 
         Series(long slot) {

@@ -44,7 +44,7 @@ final class FoundRecords {
         this.newest = newest;
     }
 
-    /// Whether there is no room for another one.
+    /// Whether there is no room for another record.
     boolean isFull() {
         return !newest && (count >= recordsMax || bytes >= BYTES_MAX);
     }

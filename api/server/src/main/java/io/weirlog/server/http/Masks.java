@@ -137,7 +137,7 @@ record Masks(Set<String> fields) {
                                 || fields.stream().anyMatch(SHORT_ESCAPE.asPredicate())));
     }
 
-    /// @return whether it has hidden anything
+    /// @return whether any value was masked
     private boolean copyToken(JsonReader reader, JsonWriter writer, int level) throws IOException {
         switch (reader.peek()) {
             case NAME -> {

@@ -6,7 +6,7 @@ public interface Readiness {
     State state();
 
     sealed interface State {
-        /// Registered, not fenced, and all its partitions are open.
+        /// The node is registered and unfenced, and all its partitions are open.
         record Ready() implements State {}
 
         /// @param why a description of what the node is doing or waiting for

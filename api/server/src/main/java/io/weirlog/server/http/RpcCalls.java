@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 /// Records have separate endpoints in [JsonCalls], which show them in readable form and can mask fields.
 final class RpcCalls {
 
-    /// Longer than any wait that these RPCs accept.
+    /// This deadline exceeds any wait that these RPCs accept.
     private static final long CALL_SECONDS_MAX = 40;
 
     private final Map<String, Offered> rpcs = new TreeMap<>();

@@ -58,7 +58,7 @@ public final class SlowestAppends {
         noted.put(id, new Noted(slowest, append.answeredNanos(), append.totalNanos()));
     }
 
-    /// Partitions whose slowest append took at least so long, the slowest first.
+    /// Partitions whose slowest append took at least `min`, the slowest first.
     public List<TopicPartition> slowerThan(Duration min, int countMax) {
         var nowNanos = System.nanoTime();
         return noted.entrySet().stream()

@@ -172,7 +172,7 @@ public final class Puts {
             int step = DelaySteps.stepFor(dueMillis.orElseThrow() - System.currentTimeMillis());
             var part = Parcels.inStep(
                     new TopicPartition(steps, step), parcels.stream().map(DelayCodec::encode));
-            // The append counts for no client, so the request keeps its memory.
+            // The append is charged to no client, so the request keeps its memory.
             return write(List.of(part), broker.brokerLogs().withAppends(this::appendWithinQuota), () -> {});
         }
 

@@ -44,7 +44,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
     /// This memory suffices for about 2,000 calls, or 500 of the largest messages of a Kafka login.
     private static final long LOGIN_MEMORY_BYTES = 32L << 20;
 
-    /// Enough for a handshake, a call and its refusal.
+    /// This time is enough for a handshake, a call and its refusal.
     private static final long TURN_AWAY_MILLIS = 1_000;
     /// Enough for a handshake, a login and a change of the metadata.
     private static final long SETTINGS_ONLY_MILLIS = 10_000;

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 public final class EvictingPool {
     private final long capacity;
     private final Map<Optional<InetAddress>, Address> addresses = new HashMap<>();
-    /// The largest first, and of equal ones the oldest.
+    /// The addresses, sorted by descending amount and then oldest first.
     private final NavigableSet<Address> bySize = new TreeSet<>(
             Comparator.<Address>comparingLong(address -> -address.held).thenComparingLong(address -> address.number));
 

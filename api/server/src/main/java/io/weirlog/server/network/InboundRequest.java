@@ -121,7 +121,7 @@ public final class InboundRequest extends ServerStreamTracer {
         });
     }
 
-    /// The call has passed the check of its login. Any thread.
+    /// Records that the call has passed its login check. Thread-safe.
     void admitted() {
         beforeLogin.filter(_ -> !open).ifPresent(before -> {
             beforeLogin = Optional.empty();

@@ -217,7 +217,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         Objects.requireNonNull(own, "no call has come").executor().execute(task);
     }
 
-    /// Any thread: ends the call, if it is still open.
+    /// Ends the call if it is still open. Thread-safe.
     void refuse(InboundRequest request, Problem problem, Http2Error error) {
         execute(() -> {
             if (!request.isEnded()) {

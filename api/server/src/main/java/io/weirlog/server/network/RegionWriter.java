@@ -17,7 +17,7 @@ final class RegionWriter extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        // A buffer that contains a SliceBuffer is neither of these.
+        // A buffer that contains a SliceBuffer is neither direct nor backed by an array.
         if (!(message instanceof ByteBuf frame) || frame.isDirect() || frame.hasArray()) {
             var _ = context.write(message, promise);
             return;

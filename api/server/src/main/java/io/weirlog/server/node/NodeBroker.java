@@ -218,7 +218,7 @@ final class NodeBroker implements AutoCloseable {
     }
 
     private LateDisks watchDisks() {
-        // Each task applies the newest bar, so one that waits is enough.
+        // Each task applies the newest list of barred replicas, so one queued task is enough.
         var thread = new ThreadPoolExecutor(
                 0,
                 1,

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class NodeClock implements ReplicationClock {
     private static final Logger LOG = LoggerFactory.getLogger(NodeClock.class);
 
-    /// One line: milliseconds since 1970.
+    /// This file has one line with the time in epoch milliseconds.
     static final String FILE = "retention-time";
 
     private final Storage storage = new FileStorage();

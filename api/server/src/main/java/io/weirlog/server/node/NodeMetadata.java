@@ -360,7 +360,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
                 .map(active -> QuorumServiceGrpc.newStub(connections.channel(controllers.address(active))));
     }
 
-    /// The port for the other controllers, if this is one.
+    /// Returns the Raft port, if this node is a controller.
     OptionalInt raftPort() {
         return quorum.map(own -> OptionalInt.of(own.raftPort())).orElseGet(OptionalInt::empty);
     }

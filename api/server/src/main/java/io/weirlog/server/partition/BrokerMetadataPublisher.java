@@ -146,7 +146,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         }
     }
 
-    /// The topic may be gone already: its deletion is among the events then.
+    /// Ignores a topic that was already deleted, because a later event handles the deletion.
     private void assign(MetadataImage image, TopicId topic) {
         image.topic(topic).ifPresent(found -> assign(image, found));
     }

@@ -49,7 +49,7 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
         this.last = waitMillis <= 0;
     }
 
-    /// Reads all partitions as they are now. Closes what it has read if it fails.
+    /// Reads all partitions once. On failure it closes the partial results.
     protected abstract CompletableFuture<List<T>> read();
 
     protected abstract boolean isEnough(List<T> found);

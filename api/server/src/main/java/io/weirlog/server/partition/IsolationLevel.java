@@ -6,7 +6,7 @@ import io.weirlog.v1.Isolation;
 public enum IsolationLevel {
     /// Everything below the high watermark.
     READ_UNCOMMITTED,
-    /// Everything below the last stable offset, with a list of what was aborted: the reader leaves that out.
+    /// Everything below the last stable offset, with a list of aborted transactions for the reader to filter out.
     READ_COMMITTED;
 
     public static IsolationLevel of(Isolation isolation) {

@@ -16,7 +16,7 @@ public sealed interface OffsetQuery {
     /// The first that is not in the archive yet (KIP-1023); [OffsetResult.TooLate] if the topic has no archive.
     record EarliestPendingUpload() implements OffsetQuery {}
 
-    /// One past the last that can be read.
+    /// The offset after the last readable record.
     record Latest() implements OffsetQuery {}
 
     /// The given offset, if a reader can begin there. It is unvalidated client input, and is refused if out of range.

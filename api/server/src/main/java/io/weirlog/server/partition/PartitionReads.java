@@ -115,7 +115,7 @@ public final class PartitionReads {
         }
     }
 
-    /// A follower's disk is no reason to fail a read: the leader has the records too.
+    /// A follower's disk failure must not fail a read, because the leader also has the records.
     private ReadRefusal unlessLedElsewhere(TopicPartition id, ReadRefusal.Unreadable refusal) {
         return partitions.isLedElsewhere(id) ? new ReadRefusal.NotLeader() : refusal;
     }

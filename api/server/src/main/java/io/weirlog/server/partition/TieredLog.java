@@ -141,7 +141,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
                 : archived(head.get()).endOffsetForEpoch(asked, localStart);
     }
 
-    /// Empty if only the store knows.
+    /// Returns an offset's leader epoch, or empty if finding it would need a request to the store.
     Optional<LeaderEpoch> epochAt(Offset offset) {
         var known = local.epochAt(offset);
         if (known.isPresent()) {

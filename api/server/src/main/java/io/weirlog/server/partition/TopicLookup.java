@@ -198,7 +198,7 @@ public final class TopicLookup {
                         .build());
     }
 
-    /// Another broker that leads the partition; empty if this one does, or nobody, or if there is no such partition.
+    /// Returns the partition's leader if it is another broker, and otherwise empty.
     public Optional<BrokerId> ledElsewhere(String topic, int partition) {
         return image().topic(topic)
                 .filter(_ -> partition >= 0)

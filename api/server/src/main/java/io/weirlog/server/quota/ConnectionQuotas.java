@@ -35,7 +35,7 @@ public final class ConnectionQuotas {
         record Refused(Problem problem) implements Admission {}
     }
 
-    /// @param quotas returns the newest ones
+    /// @param quotas returns the current quotas
     public ConnectionQuotas(Supplier<CapacityQuotas> quotas, UserMeters meters) {
         this.quotas = quotas;
         this.meters = meters;

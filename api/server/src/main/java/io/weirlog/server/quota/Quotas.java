@@ -38,7 +38,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     private volatile QuotaTable table = QuotaTable.EMPTY;
     private AccessImage seen = AccessImage.EMPTY;
 
-    /// A limit that changes begins a new account: nobody pays at the new rate for what was used at the old one.
+    /// A changed limit starts a new account, so that earlier usage is not charged at the new rate.
     private record Account(QuotaKey key, QuotaTable.Limit limit) {}
 
     /// The resources for requests that wait for a quota.
@@ -47,7 +47,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
     /// @param memoryBytes the memory that all waiting requests may hold together
     public record Waiting(ScheduledExecutorService timer, Executor executor, long memoryBytes) {}
 
-    /// @param nanoTime the system's, or a test's
+    /// @param nanoTime a monotonic clock
     public Quotas(LongSupplier nanoTime, MeterRegistry registry, UserMeters users, Waiting waiting) {
         this.nanoTime = nanoTime;
         this.meters = new QuotaMeters(registry, users);
@@ -65,7 +65,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
         follow(image.access());
     }
 
-    /// On the feed's thread.
+    /// The following methods run on the feed's thread.
     // An unchanged image is the same instance.
     @SuppressWarnings("ReferenceEquality")
     private void follow(AccessImage image) {

@@ -42,7 +42,7 @@ final class TurnQueues {
 
     private static final class Queue {
         private final SequencedSet<Waiter> waiters = new LinkedHashSet<>();
-        /// The sum of their uses.
+        /// The total amount that the queued requests will use.
         private long amount;
 
         void add(Waiter waiter) {
@@ -207,7 +207,7 @@ final class TurnQueues {
         return released;
     }
 
-    /// Charges those whose turn has come, and takes them out of the queue.
+    /// Charges the requests whose turn has come, and takes them out of the queue.
     private synchronized List<Waiter> release(Rate rate, Queue queue) {
         var released = new ArrayList<Waiter>();
         while (!queue.waiters.isEmpty() && admit(rate, queue.waiters.getFirst())) {

@@ -216,7 +216,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // On the connection's thread.
+    // The following methods run on the connection's thread.
 
     private void writeAll(Channel open) {
         var wrote = false;

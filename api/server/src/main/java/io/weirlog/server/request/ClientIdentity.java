@@ -116,7 +116,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         return principal instanceof Principal.User user && user.method() == LoginMethod.ADMIN_TOKEN;
     }
 
-    /// The role names that its token claimed.
+    /// The role names that the client's token claimed.
     public Set<String> claimedRoles() {
         return principal instanceof Principal.User user ? user.claimedRoles() : Set.of();
     }
@@ -145,7 +145,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
                         && socket.getAddress().isLoopbackAddress());
     }
 
-    /// "host:port" of its connection, for logs.
+    /// "host:port" of the client's connection, for logs.
     public String peer() {
         return address.map(known -> known instanceof InetSocketAddress socket
                         ? socket.getAddress().getHostAddress() + ":" + socket.getPort()

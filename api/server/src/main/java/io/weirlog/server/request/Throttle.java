@@ -46,7 +46,7 @@ public interface Throttle {
         return Turn.NOW;
     }
 
-    /// How long a request that came now would wait for its turn.
+    /// Returns the expected wait for a request that arrives now.
     default Duration expectedWait(ClientIdentity client, QuotaKey key) {
         return charge(client, key, 0);
     }

@@ -31,7 +31,7 @@ public final class AclAuthorizer implements Authorizer {
     private final Supplier<AccessImage> access;
     private final DenialRecorder refusals;
 
-    /// @param mode not off
+    /// @param mode any mode except `off`
     public AclAuthorizer(
             AuthMode mode,
             boolean strictTopicConfigs,

@@ -68,7 +68,7 @@ public final class BrokerAuthenticator implements Authenticator {
         return adminToken.map(Supplier::get);
     }
 
-    /// The users as they are now.
+    /// Returns the current access metadata.
     public AccessImage users() {
         return access.get();
     }

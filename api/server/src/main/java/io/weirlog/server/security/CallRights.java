@@ -70,7 +70,7 @@ public final class CallRights {
                 .orElse(true);
     }
 
-    /// Whether there is nothing to leave out, as with `auth.mode=off`.
+    /// Returns whether the caller may see everything, as with `auth.mode=off`.
     public boolean seeAll() {
         return caller.isEmpty();
     }

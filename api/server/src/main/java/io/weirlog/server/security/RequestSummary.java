@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// verifiers of passwords and tokens.
 final class RequestSummary {
     private static final int DEPTH_MAX = 5;
-    /// Quotes, and a colon or a comma.
+    /// The JSON overhead of a string: two quotes, and a colon or a comma.
     private static final int PUNCTUATION_BYTES = 3;
     /// The longest form of a character in JSON.
     private static final int ESCAPE_BYTES = 6;

@@ -6,7 +6,7 @@ import io.weirlog.metadata.access.ResourceType;
 
 /// A permission that a request requires.
 public sealed interface RequiredPermission {
-    /// A right to one resource, whether there is one of that name or not.
+    /// A right to one named resource, which need not exist.
     record Right(Operation operation, ResourceType type, String name) implements RequiredPermission {}
 
     /// A right to at least one resource of the type.

@@ -43,7 +43,7 @@ public final class TokenFiles implements AutoCloseable {
         this.metrics = metrics;
     }
 
-    /// Reads the files, and goes on to watch them.
+    /// Reads the files, and starts watching them.
     public static TokenFiles open(Optional<Path> adminFile, Optional<Path> metricsFile) throws NodeStartException {
         var tokens = new TokenFiles(
                 open(ConfigKeys.AUTH_ADMIN_TOKEN_FILE, adminFile),

@@ -36,7 +36,7 @@ public final class LocalLoad implements AutoCloseable {
     private final Predicate<Path> isLate;
     private final ScheduledFuture<?> sampling;
     private final Map<TopicPartition, Rate> rates = new ConcurrentHashMap<>();
-    /// Only the timer uses it.
+    /// Only the timer uses this field.
     private Map<TopicPartition, Totals> sampled = Map.of();
 
     /// Write and read rates in bytes per second.

@@ -36,7 +36,7 @@ public final class LocalQuotaUse {
     private ObserveBrokerResponse measured = ObserveBrokerResponse.getDefaultInstance();
     private long measuredNanos;
 
-    /// @param connections counts them by user
+    /// @param connections returns each user's connection count
     public LocalQuotaUse(
             BrokerId self,
             Supplier<MetadataImage> metadata,

@@ -53,7 +53,7 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
     private @Nullable ScheduledFuture<?> rounds;
     private boolean closed;
     private List<TopicQuotaUse> stored = List.of();
-    /// Only the metadata's thread uses it.
+    /// Only the metadata's thread uses this field.
     private CapacityQuotas followed = CapacityQuotas.EMPTY;
 
     /// @param timers runs short tasks

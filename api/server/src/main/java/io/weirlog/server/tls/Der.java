@@ -24,7 +24,7 @@ final class Der {
         return value(0x30, parts);
     }
 
-    /// `[tag] EXPLICIT`: the value as it is, in one more wrapping.
+    /// Wraps an encoded value as `[tag] EXPLICIT`.
     static byte[] explicit(int tag, byte[] inner) {
         return value(CONTEXT | CONSTRUCTED | tag, inner);
     }

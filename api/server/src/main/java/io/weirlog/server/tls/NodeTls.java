@@ -82,7 +82,7 @@ public final class NodeTls implements AutoCloseable {
         return new NodeTls(new RefusedConnections(meters), Optional.empty(), meters);
     }
 
-    /// Reads the files, and goes on to watch them.
+    /// Reads the files, and starts watching them.
     public static NodeTls open(Optional<NodeConfig.Tls> config, Own own, MeterRegistry meters)
             throws NodeStartException {
         if (config.isEmpty()) {

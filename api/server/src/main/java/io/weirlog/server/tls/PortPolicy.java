@@ -19,7 +19,7 @@ final class PortPolicy implements PortAdmission {
     private final PlaintextConnections plaintext;
     private final RefusedConnections refusals;
 
-    /// @param port its name in the log and in metrics
+    /// @param port the port's name in the log and in metrics
     PortPolicy(String port, TlsMode mode, PlaintextConnections plaintext, RefusedConnections refusals) {
         this.port = port;
         this.mode = mode;

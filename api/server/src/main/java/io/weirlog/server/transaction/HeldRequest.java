@@ -23,7 +23,7 @@ public final class HeldRequest {
         ProblemException.throwIfPresent(memory.tryAcquire(client, bytes).limit().map(ServerProblems::overloaded));
     }
 
-    /// Only the first call counts.
+    /// Releases the memory. Further calls do nothing.
     public void release() {
         if (released.compareAndSet(false, true)) {
             memory.release(client, bytes);

@@ -113,7 +113,7 @@ public final class PartitionConfirmations implements OpenTransactions {
         };
     }
 
-    /// On a thread of the executor.
+    /// Runs on a thread of the executor.
     private CompletableFuture<Confirmation> ask(Question question, Set<TopicPartition> partitions) {
         var request = ConfirmTransactionRequest.newBuilder()
                 .setTransactionalId(question.transactionalId())

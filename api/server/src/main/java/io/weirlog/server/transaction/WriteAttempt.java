@@ -277,7 +277,7 @@ final class WriteAttempt {
                 .setProducerEpoch(transaction.getProducer().getProducerEpoch())
                 .setOutcome(TransactionOutcome.TRANSACTION_OUTCOME_ABORT)
                 .build();
-        // If that fails, the transaction's timeout ends it.
+        // If the abort fails, the transaction's timeout ends it.
         var _ = shared.calls().call(TransactionRpcs.END, abort, ABORT_MILLIS_MAX);
     }
 }

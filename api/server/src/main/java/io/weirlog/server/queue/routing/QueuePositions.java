@@ -47,7 +47,7 @@ public final class QueuePositions {
     private final LogEnds ends;
     private final Executor executor;
 
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     public QueuePositions(TopicLookup topics, LogEnds ends, Executor executor) {
         this.topics = topics;
         this.ends = ends;

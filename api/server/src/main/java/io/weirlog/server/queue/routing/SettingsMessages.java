@@ -117,7 +117,7 @@ public final class SettingsMessages {
         var settings = io.weirlog.v1.QueueSettings.newBuilder().setMaxCrashes(patient.crashesMax());
 
         if (!namesBackoff(given)) {
-            // A released program that chose its backoff has reckoned with five attempts.
+            // A released program that chose its backoff expects five attempts.
             settings.setMaxAttempts(patient.attemptsMax())
                     .setMaxBackoff(ProtoTimes.duration(patient.backoffMillisMax()))
                     .setJitter(patient.jitter());
