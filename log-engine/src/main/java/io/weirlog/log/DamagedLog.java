@@ -33,7 +33,7 @@ public final class DamagedLog implements AutoCloseable {
         this.repair = new LogRepair(context, state, new Target(new DroppedDeletes(context, state, firstDirty)));
     }
 
-    /// Empty if the log lacks its epochs or its first segment: then nothing says which batches belong to it.
+    /// Empty if the log lacks its epochs or its first segment: it is then unknown which batches belong to it.
     public static Optional<DamagedLog> open(
             Storage storage, Path directory, PartitionIdentity identity, LogConfig config) throws IOException {
         return open(storage, directory, identity, config, Offset.ZERO);

@@ -78,8 +78,8 @@ public final class LogBackfill implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// Chooses the offsets by the footers, and returns about their size. Empty if the log keeps none of them. Fails
-    /// as [BackfillSource] does, and then continues at the next call.
+    /// Chooses the offsets from the footers, and returns their approximate size. Empty if the log keeps none of
+    /// them. Fails as [BackfillSource] does, and then continues at the next call.
     public OptionalLong plan(BackfillSource archive) throws IOException {
         var roomBytes = retention.bytes().orElse(Long.MAX_VALUE) - before.sizeBytes();
         while (start > floor && sizeBytes < context.config().rollBytes(before.sizeBytes())) {

@@ -73,7 +73,7 @@ final class LogSyncer {
         directoryChanges.incrementAndGet();
     }
 
-    /// The owner calls this before it shows an abort marker that ends at the offset.
+    /// The owner calls this before it publishes an abort marker that ends at the offset.
     void aborted(long end) {
         abortedEnd = end;
     }

@@ -30,7 +30,7 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
         final ArrayDeque<Change> changes = new ArrayDeque<>();
         /// The listener needs a snapshot before any event.
         boolean stale = true;
-        /// There is something to call the listener with.
+        /// Whether the listener has a pending notification.
         boolean due = true;
 
         Queue(MetadataListener listener) {

@@ -58,7 +58,7 @@ final class DirectoryFailures implements StorageFailures {
         }
     }
 
-    /// A data directory has failed, by itself or with a log.
+    /// Handles the failure of a data directory, whether it was detected directly or through a log.
     void failed(Path folder, IOException failure) {
         if (SystemLimitException.isCauseOf(failure)) {
             LOG.warn("{} is unaffected: {}", folder, failure.getMessage());

@@ -144,7 +144,8 @@ public final class HostedPartitions {
                 .toList();
     }
 
-    /// Answers the appends in a data directory whose partitions are led elsewhere, without their owners.
+    /// Answers a data directory's pending appends to partitions that other brokers now lead, bypassing the owner
+    /// threads.
     void abandonAppends(Path folder) {
         owners.getOrDefault(folder, List.of())
                 .forEach(shard -> shard.abandon(

@@ -25,7 +25,7 @@ final class PartitionReader {
     private final Source source;
     private final Admin admin;
     private final int recordsMax;
-    /// The batch that is being returned; what arrived after it waits in the stream.
+    /// The batch whose records are being returned. Later batches wait in the stream.
     private @Nullable BatchCursor cursor;
 
     /// The stream that is read.

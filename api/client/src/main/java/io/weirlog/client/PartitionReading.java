@@ -263,7 +263,7 @@ final class PartitionReading {
         inStep = false;
     }
 
-    /// A batch was thrown away.
+    /// Records that a batch was discarded.
     void discarded(Batch batch) {
         inStep = false;
         if (startUnknown) {

@@ -239,7 +239,7 @@ final class ProducerBatch {
         return payload().length();
     }
 
-    /// The bytes for one attempt to send them, which gRPC closes when it has read them.
+    /// Returns the payload for one send attempt. gRPC closes it after reading it.
     Payload attempt() {
         Invariant.check(!released, "the memory of a batch of %s may hold another one by now", partition);
         return payload().share();

@@ -93,7 +93,7 @@ final class StreamConsumer extends ReadingConsumer {
                 session.reading(partition).filter(PartitionReading::isServed).isPresent());
     }
 
-    /// Asks the broker again for a partition that was given away.
+    /// Asks the broker again for a partition that was handed to another stream.
     ///
     /// @param position the other consumer's position, if known
     /// @param paused whether the application has paused the partition

@@ -72,7 +72,7 @@ public final class WeirlogClient implements AutoCloseable {
         return controllers;
     }
 
-    /// Cordons, and moves of replicas between the disks of a broker.
+    /// Returns the API for cordons and for moving replicas between a broker's disks.
     public Disks disks() {
         return disks;
     }

@@ -29,7 +29,7 @@ final class WorkLedger {
     private enum Kind {
         /// A handler's result. A refusal means that the lease was lost.
         RESULT,
-        /// A result that may have taken effect already, so that a refusal says nothing.
+        /// A result that may have taken effect already, so that a refusal does not prove that it failed.
         REPEATED,
         RELEASE,
         TAKEOVER
@@ -107,7 +107,7 @@ final class WorkLedger {
         return unsent.size();
     }
 
-    /// Returns the next message for the stream; empty if there is nothing to say.
+    /// Returns the next message for the stream; empty if there is nothing to send.
     Optional<WorkUpdate> nextUpdate() {
         // Credit follows the last result, so that the stream never holds more than the window.
         // It also waits until half of the window is free: a small take costs the brokers nearly as much as a large one.

@@ -59,7 +59,7 @@ public class HeldAnswers<A> {
         return all;
     }
 
-    /// Whether a watermark says anything about this machine's records.
+    /// Whether a watermark applies to this machine's records.
     protected boolean counts(LeaderEpoch ofWatermark, LeaderEpoch own) {
         return ofWatermark.equals(own);
     }

@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 /// Reads one object, with one blocking request for the footer and one for each block. Wrong bytes are a
 /// [DamagedObjectException]. Thread-safe.
 public final class ObjectReader {
-    /// Far above what an upload writes. It bounds the memory that a damaged length can claim.
+    /// This limit is far above any real footer. It bounds the memory that a damaged length can claim.
     private static final int FOOTER_BYTES_MAX = 16 << 20;
 
     private final ObjectStore store;

@@ -49,7 +49,7 @@ public final class SnapshotCodec {
         return file.array();
     }
 
-    /// @throws MalformedRecordException if anything of it is damaged, or it was written by a later version
+    /// @throws MalformedRecordException if the snapshot is damaged, or was written by a later version
     public static MetadataState decode(byte[] bytes) throws MalformedRecordException {
         var file = ByteBuffer.wrap(bytes);
         if (bytes.length < BODY_POSITION || file.getLong() != MAGIC) {

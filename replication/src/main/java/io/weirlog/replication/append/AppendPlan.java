@@ -160,7 +160,7 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
         }
     }
 
-    /// A marker would take the offset of the next imported batch. So it is written only if it ends something.
+    /// A marker would take the offset of the next imported batch. So it is written only if it ends a transaction.
     private Optional<MarkerResult> unneeded(MarkerAppend append, ProducerAdmission admission) {
         return importing && !admission.hasOpenTransaction(append.marker().producerId())
                 ? Optional.of(new MarkerResult.AlreadyWritten())

@@ -38,7 +38,7 @@ public sealed interface FollowerMessage {
         }
     }
 
-    /// The follower's copy is as safe as the topic's durability says up to `end`.
+    /// The follower has stored the records before `end` with the topic's durability.
     record Ack(StreamSession session, Offset end) implements FollowerMessage {}
 
     /// The follower still follows in the epoch of its session: the answer to [LeaderMessage.Probe].

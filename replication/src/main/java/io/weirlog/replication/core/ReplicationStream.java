@@ -128,7 +128,7 @@ public final class ReplicationStream {
         return !queue.isEmpty() || !throttledQueue.isEmpty();
     }
 
-    /// Whether a throttled partition has something to send and may not.
+    /// Returns whether a throttled partition has records to send but no allowance.
     public boolean awaitsAllowance() {
         return !throttledQueue.isEmpty() && allowedBytes <= 0;
     }

@@ -23,7 +23,7 @@ public record DataDirectory(Path path, Optional<String> problem, Optional<UUID> 
         return new DataDirectory(path, Optional.empty());
     }
 
-    /// Accepts its id, its path, and the parent of its path, which is what `data.dirs` lists.
+    /// Matches the directory's id, its path, and the parent of its path, which is what `data.dirs` lists.
     public boolean isCalled(String name) {
         var id = id().map(UUID::toString).orElse("");
         return DirectoryNames.matches(name, path.toString(), id)

@@ -112,7 +112,7 @@ public final class KeptTails {
         }
     }
 
-    /// Deletes a copy, and waits for the disk. What a failure leaves is found by the next scan.
+    /// Deletes a copy, and waits for the disk. The next scan finds any remains of a failed deletion.
     public void delete(Tail tail) {
         try {
             DeletedDirectory.delete(storage, tail.directory());

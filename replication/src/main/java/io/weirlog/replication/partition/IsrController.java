@@ -17,8 +17,8 @@ public interface IsrController {
     IsrController NONE = changes -> CompletableFuture.completedFuture(
             changes.stream().map(change -> (Result) new Result.Unknown()).toList());
 
-    /// Asks for changes of in-sync sets, each decided by itself. Completes normally, with one outcome for each change
-    /// in their order.
+    /// Asks for changes of in-sync sets, each decided individually. Completes normally, with one outcome for each
+    /// change in their order.
     CompletableFuture<List<Result>> alter(List<Change> changes);
 
     /// Asks to move the start of a tiered partition. Completes normally, with whether that is committed.

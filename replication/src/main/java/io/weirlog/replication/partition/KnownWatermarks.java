@@ -174,7 +174,7 @@ public final class KnownWatermarks {
                         .max(Offset::compareTo));
     }
 
-    /// The log is taken into use: returns its known watermark, within the log. This writes nothing, so that one write
+    /// Returns a newly opened log's known watermark, clamped to the log. This writes nothing, so that one write
     /// serves the many logs that a power failure may have shortened.
     public Offset opened(TopicPartition id, PartitionLog log) {
         var own = of(log);

@@ -35,7 +35,7 @@ final class SyncQueue {
         record All(List<WaitingLog> logs, SharedSync shared) implements Turn {}
     }
 
-    /// @param shared null where each log has to be synced by itself
+    /// @param shared null where each log has to be synced individually
     SyncQueue(@Nullable SharedSync shared, SyncChoice choice, Predicate<PartitionLog> journalAdmits) {
         this.journalAdmits = journalAdmits;
         this.shared = shared;

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /// Counts the records in one step by topic. Its size depends only on the number of topics.
 public final class Tally {
-    /// About what a parcel takes in the log besides its records and its topic's name, with a batch of its own.
+    /// The approximate overhead of a parcel in its own batch, excluding its records and its topic's name.
     private static final int ENVELOPE_BYTES = 128;
 
     private final Map<TopicId, Count> counts = new LinkedHashMap<>();

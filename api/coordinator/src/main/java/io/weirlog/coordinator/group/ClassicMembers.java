@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The members of a classic group, in the order in which they joined, and what they agree on.
+/// The members of a classic group, in the order in which they joined, and their common protocols.
 final class ClassicMembers {
     private final GroupId group;
     private final int membersMax;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// Something that keeps a group from being stable: who has to do what, and since when.
+/// A reason why a group is not stable.
 public sealed interface GroupDelay {
     /// A new target assignment is about to be computed.
     record Regrouping() implements GroupDelay {}

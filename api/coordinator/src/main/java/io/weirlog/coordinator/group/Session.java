@@ -16,10 +16,10 @@ final class Session {
     private final SessionExpiry sessionExpiry;
     private Optional<Waiter> waiter = Optional.empty();
 
-    /// A heartbeat that waits for something new.
+    /// A long-polling heartbeat.
     ///
-    /// @param instance under which its sender joined
-    /// @param knownEpoch the newest member epoch that its sender knows
+    /// @param instance the instance id under which the sender joined
+    /// @param knownEpoch the newest member epoch that the sender knows
     record Waiter(RequestNumber requestNumber, Optional<InstanceId> instance, int knownEpoch, long untilMillis) {}
 
     Session(long nowMillis) {

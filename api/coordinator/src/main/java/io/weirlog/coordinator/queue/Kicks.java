@@ -126,7 +126,7 @@ final class Kicks {
                 .orElse(wantsRecount() ? Math.max(nowMillis, recountMillis) : Long.MAX_VALUE);
     }
 
-    /// A kick waits for its scan if the stored number of letters is known to be no substitute, as after a restore.
+    /// A kick waits for its scan if the stored number of letters cannot be trusted, as after a restore.
     private long replyMillis(LetterScan running) {
         var meta = queue.meta();
         return !waiting.isEmpty() && (meta.letterState().counted() || lettersBefore + meta.kicks() > running.found())

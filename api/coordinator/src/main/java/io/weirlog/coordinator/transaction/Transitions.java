@@ -26,7 +26,7 @@ final class Transitions {
         return known.name(partition);
     }
 
-    /// Opens a transaction in these partitions, or extends the open one to them; or says why not.
+    /// Opens a transaction in these partitions, or adds them to the open one. Returns the refusal if that fails.
     Optional<TransactionReply.Refused> open(
             TransactionalId id,
             TransactionState state,

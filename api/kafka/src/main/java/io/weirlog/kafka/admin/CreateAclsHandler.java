@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.CreateAclsResponse;
 
-/// Adds access rules; each succeeds or fails by itself. A metadata change waits up to two seconds for a broker that
+/// Adds access rules; each succeeds or fails individually. A metadata change waits up to two seconds for a broker that
 /// lags, so the rules share as few changes as they can.
 public final class CreateAclsHandler extends BrokerHandler<CreateAclsRequestData, CreateAclsResponseData> {
     public CreateAclsHandler(ServedBroker broker) {

@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Creates topics. Each topic of a request succeeds or fails by itself.
+/// Creates topics. Each topic of a request succeeds or fails individually.
 public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
     /// Requests the broker's default partition count or replication factor.
     private static final int BROKER_DEFAULT = -1;

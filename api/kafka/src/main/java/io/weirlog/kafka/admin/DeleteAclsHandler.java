@@ -57,7 +57,7 @@ public final class DeleteAclsHandler extends BrokerHandler<DeleteAclsRequestData
                         AclPermissionType.fromCode(wanted.permissionType())));
     }
 
-    /// Each filter succeeds or fails by itself. The first filter that matches a rule reports it.
+    /// Each filter succeeds or fails individually. The first filter that matches a rule reports it.
     private List<DeleteAclsFilterResult> delete(AdminCalls calls, List<AclBindingFilter> filters) {
         var firstFilters = firstFilters(filters);
         var found = List.copyOf(firstFilters.keySet());

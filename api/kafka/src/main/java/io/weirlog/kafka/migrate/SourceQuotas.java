@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
-/// Translates Kafka's quotas, each key by itself.
+/// Translates Kafka's quotas, each key individually.
 final class SourceQuotas {
     private SourceQuotas() {}
 

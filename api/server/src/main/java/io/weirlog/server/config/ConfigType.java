@@ -1,6 +1,6 @@
 package io.weirlog.server.config;
 
-/// How the text of a value is read and what range it has.
+/// The parser and the valid range of a configuration value.
 ///
 /// @param range describes the allowed values, such as `a port from 0 to 65535`
 public record ConfigType<T>(String range, Parser<T> parser) {

@@ -45,7 +45,7 @@ public final class CoordinatorCalls<Q, R> {
     private Optional<LeaderWatch> leaders = Optional.empty();
 
     /// @param relayed how the calls count among those to other brokers
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     public CoordinatorCalls(
             TopicLookup topics,
             Coordinators<Q, R> coordinators,

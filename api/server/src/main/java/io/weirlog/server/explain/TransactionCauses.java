@@ -8,7 +8,7 @@ import io.weirlog.v1.TransactionState;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds out what a transaction waits for, from what its coordinator says of it.
+/// Derives the reasons why a transaction is blocked from its coordinator's description.
 public final class TransactionCauses {
     private TransactionCauses() {}
 

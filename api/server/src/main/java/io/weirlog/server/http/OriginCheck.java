@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 /// name with the node's certificate.
 final class OriginCheck {
     private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|[0-9]+(\\.[0-9]+){3}");
-    /// RFC 6761 and 6762, ICANN's resolution 2024.07.29.06, and what Kubernetes calls its services.
+    /// The private domains of RFC 6761, RFC 6762 and ICANN's resolution 2024.07.29.06, and those of Kubernetes
+    /// services.
     private static final List<String> PRIVATE_DOMAINS = List.of(".localhost", ".local", ".internal", ".svc");
 
     private final Set<String> ownNames;

@@ -29,7 +29,8 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
 
     /// @param topic the topic from which the job was read
     static DeadLetter of(QueueReply.DyingRange dying, String topic, ConsumedRecord job) {
-        // A kicked job keeps its first origin. Other headers with the prefix go, so they neither pile up nor mislead.
+        // A kicked job keeps its first origin. Other headers with the prefix are removed, so they neither pile up nor
+        // mislead.
         boolean wasKicked = topic.equals(dying.deadTopic());
         var letter = content(job, wasKicked ? ORIGIN : Set.of());
         var range = dying.range();

@@ -32,7 +32,7 @@ final class DeadLetterMovers implements QueueKind.Mover {
     private final LogRateLimiter warnings = new LogRateLimiter(3, Duration.ofMinutes(1));
 
     /// @param turns bounds how many movers have records in memory
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     DeadLetterMovers(DeadLetterCopy.Dependencies shared, Semaphore turns, Executor executor) {
         this.shared = shared;
         this.turns = turns;

@@ -32,7 +32,7 @@ public final class MoverServices implements AutoCloseable {
 
     /// @param clientLogs append on behalf of the current client
     /// @param brokerLogs append on the broker's own behalf
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     public record Dependencies(
             TopicLookup topics,
             TopicSettings settings,

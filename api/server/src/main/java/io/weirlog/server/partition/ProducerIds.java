@@ -63,8 +63,8 @@ public final class ProducerIds {
         this.metadata = metadata;
     }
 
-    /// The broker is registered: from now on there are ids. The first block is asked for at once, so that new
-    /// producers are served even if the controllers go away before the first one comes.
+    /// Enables allocation once the broker is registered. It requests the first block immediately, so that new
+    /// producers are served even if the controllers become unavailable.
     public void registered(BrokerEpoch registered) {
         synchronized (this) {
             epoch = Optional.of(registered);

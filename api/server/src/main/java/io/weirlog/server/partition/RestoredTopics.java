@@ -91,7 +91,7 @@ public final class RestoredTopics {
         return deleted(image).stream().anyMatch(topic -> line.contains(topic.id()));
     }
 
-    /// Returns the id, and the ids of its restores that were deleted again.
+    /// Returns a topic's id, plus the ids of deleted topics that were restored from it.
     private static List<TopicId> line(MetadataImage image, TopicId id, String name) {
         var line = new ArrayList<>(List.of(id));
         for (var topic : deleted(image)) {

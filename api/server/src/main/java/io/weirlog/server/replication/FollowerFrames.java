@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /// The leader's end of a stream in frames.
 final class FollowerFrames implements FrameChannel.Peer, FollowerSession.Line {
-    /// Acknowledgements of [FollowRequests#TOGETHER_MAX] partitions take a fraction of it.
+    /// Acknowledgements of [FollowRequests#TOGETHER_MAX] partitions take a fraction of this limit.
     private static final int REQUEST_BYTES_MAX = 1 << 20;
 
     /// The first frame has a small limit, because anybody can connect and claim to be a follower.

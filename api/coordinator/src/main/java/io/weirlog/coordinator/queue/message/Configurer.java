@@ -20,8 +20,8 @@ public record Configurer(String user, Login login, List<String> roles, String ho
         roles = List.copyOf(roles);
     }
 
-    /// Makes this client answer for the topics that it adds, and for all topics if it names the dead topic. Other
-    /// changes lend no rights: an administrator who alters the lease must not restart a forbidden copy.
+    /// Makes this client the configurer of the topics that it adds, and of all topics if it names the dead topic.
+    /// Other changes lend no rights: an administrator who alters the lease must not restart a forbidden copy.
     public QueueSettings signed(QueueSettings before, QueueSettings after, boolean namesDeadTopic) {
         var all = new TreeMap<>(after.configurers());
         for (var topic : after.topics().keySet()) {
