@@ -46,6 +46,8 @@
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
     <gson.version>2.13.2</gson.version>
+    <!-- gRPC alone would bring the flavour for Android. -->
+    <guava.version>33.6.0-jre</guava.version>
     <!-- What the console's pages are made of. -->
     <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
@@ -57,6 +59,8 @@
     <pcollections.version>5.0.0</pcollections.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <!-- The one that Micrometer asks for. -->
+    <prometheus.version>1.7.0</prometheus.version>
     <re2j.version>1.8</re2j.version>
     <jose4j.version>0.9.6</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -72,6 +76,8 @@
     <log4j.version>2.25.4</log4j.version>
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-model.version>7.8.0</kubernetes-model.version>
+    <!-- The one that the model of Kubernetes asks for. -->
+    <jackson.version>2.21.4</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
     <!-- The program of docs/spring.md. -->
     <spring-boot.version>4.2.0</spring-boot.version>
@@ -145,6 +151,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId><version>${progressbar.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
@@ -156,6 +163,7 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
+      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
@@ -317,6 +325,35 @@
             <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution><id>format</id><phase>process-sources</phase><goals><goal>check</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>refuse-undeclared-dependencies</id>
+                <phase>test-compile</phase>
+                <goals><goal>analyze-only</goal></goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <!-- The analysis reads classes, so it misses libraries that are loaded by name or only shipped. -->
+                  <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
+                  <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                  <!-- Each of these is one library in many jars, whose version this file chooses. -->
+                  <ignoredUsedUndeclaredDependencies>
+                    <group>ch.qos.logback</group>
+                    <group>com.google.protobuf</group>
+                    <group>io.grpc</group>
+                    <group>io.netty</group>
+                    <group>io.weirlog</group>
+                    <group>org.apache.kafka</group>
+                    <group>org.apache.ratis</group>
+                    <group>org.junit.*</group>
+                    <group>org.springframework*</group>
+                    <group>software.amazon.awssdk</group>
+                  </ignoredUsedUndeclaredDependencies>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

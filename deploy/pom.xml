@@ -15,8 +15,11 @@
   <dependencies>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-cli</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-client</artifactId></dependency>
-    <!-- Kafka's own clients, for tests. They are shipped anyway: the scope test would take them out. -->
+    <!-- Tests use these. They are shipped anyway: the scope test would take them out. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
   </dependencies>
 
   <build>
@@ -82,13 +85,14 @@
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
-        <!-- Compares the Java client with the released one. It needs JAXB for reports only, and takes the Guava of gRPC. -->
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version><scope>test</scope></dependency>
+        <!-- Compares the Java client with the released one. It needs JAXB for reports only. -->
         <dependency>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp</artifactId>
           <scope>test</scope>
           <exclusions>
-            <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
             <exclusion><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId></exclusion>
             <exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>jaxb-runtime</artifactId></exclusion>
           </exclusions>

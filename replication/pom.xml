@@ -19,6 +19,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- For the scenarios: the real metadata machine, and the faulty disk. -->
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-metadata-raft</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.weirlog</groupId><artifactId>weirlog-log-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
