@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.Repository;
+import io.weirlog.deploy.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,14 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Links between pages, to their sections and to files lead somewhere. Nothing is asked of the internet.
 class LinksTest {
-    private static final List<String> PLACES = List.of("README.md", "docs", "api", "deploy", "bench", "proto");
+    private static final List<String> PLACES =
+            List.of("README.md", "CONTRIBUTING.md", "docs", "api", "deploy", "bench", "proto");
     private static final String LINK = "]\\(([^)\\s]+)\\)";
     private static final String HEADING = "^#+ (.+)$";
     private static final Pattern CODE_BLOCK = Pattern.compile("^```.*?^```$", Pattern.MULTILINE | Pattern.DOTALL);
@@ -28,9 +33,23 @@ class LinksTest {
 
     @Test
     void ofPages() throws IOException {
+        assertNoBrokenLinks(files("md"));
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the tarball is built on Linux")
+    void ofTheManualInTheTarball(@TempDir Path share) throws Exception {
+        Run.shell("deploy/tarball/manual '" + share + "'", Repository.ROOT).success();
+        try (var files = Files.walk(share)) {
+            assertNoBrokenLinks(
+                    files.filter(file -> file.toString().endsWith(".md")).toList());
+        }
+    }
+
+    private static void assertNoBrokenLinks(List<Path> pages) {
         var broken = new ArrayList<String>();
         var count = 0;
-        for (var page : files("md")) {
+        for (var page : pages) {
             for (var link : Documents.matches(LINK, prose(page))) {
                 if (!link.matches("[a-z]+:.*")) {
                     count++;
