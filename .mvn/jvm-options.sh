@@ -8,7 +8,15 @@ done
 # An interactive shell gives each command a process group of its own. A script's commands share the script's group, and
 # those of `ssh -t` or `docker run -t` lead their session.
 weirlog_is_typed() {
-    [ -t 0 ] && [ -r /proc/$$/stat ] && read -r weirlog_stat </proc/$$/stat || return 1
+    [ -t 0 ] || return 1
+    if [ ! -r /proc/$$/stat ]; then
+        # macOS has no /proc. The state that ps prints has an `s` for the leader of a session.
+        # shellcheck disable=SC2046
+        set -- $(ps -o pgid= -o stat= -p $$ 2>/dev/null)
+        [ "${1:-}" = $$ ] && [ "${2#*s}" = "$2" ]
+        return
+    fi
+    read -r weirlog_stat </proc/$$/stat || return 1
     # shellcheck disable=SC2086  # The fields after the name: state, parent, group, session.
     set -- ${weirlog_stat##*) }
     [ "$3" = $$ ] && [ "$4" != $$ ]
@@ -38,12 +46,14 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
     esac
     # Without a locale, as in cron or a container, the JVM would read arguments as ASCII and change all other characters.
     case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
-    C | POSIX) export LC_ALL=C.UTF-8 ;;
+    # Java on macOS always reads UTF-8, and the shell there may warn of this locale.
+    C | POSIX) [ -d /System/Library ] || export LC_ALL=C.UTF-8 ;;
     esac
     [ ! -t 2 ] || options="$options -Dweirlog.terminal=true"
     ! weirlog_is_typed || options="$options -Dweirlog.terminal.input=true"
     if [ -t 1 ]; then
-        weirlog_columns=$(stty size <&1 2>/dev/null) || weirlog_columns=
+        # Inside the substitution, descriptor 1 is a pipe.
+        { weirlog_columns=$(stty size <&3 2>/dev/null); } 3<&1 || weirlog_columns=
         options="$options -Dweirlog.terminal.output=true -Dweirlog.terminal.columns=${weirlog_columns#* }"
     fi
 }

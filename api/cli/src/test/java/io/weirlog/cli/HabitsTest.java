@@ -154,14 +154,23 @@ class HabitsTest {
     @CsvSource({"set -m; sh launcher; true, true", "sh launcher; true, false", "exec sh launcher, false"})
     void aScriptOnATerminalIsNoPerson(String line, boolean typed, @TempDir Path folder) throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self")) && Files.exists(Path.of("/usr/bin/script")), "needs script");
-        Files.copy(Path.of("../../.mvn/jvm-options.sh"), folder.resolve("options"));
+        var functions = Files.readString(Path.of("../../.mvn/jvm-options.sh"));
+        assertSeesTerminal(functions, line, typed, folder);
+        assumeTrue(Files.exists(Path.of("/bin/ps")), "needs ps, which replaces /proc on macOS");
+        assertSeesTerminal(functions.replace("/proc/", "/absent/"), line, typed, folder);
+    }
+
+    private static void assertSeesTerminal(String functions, String line, boolean typed, Path folder) throws Exception {
+        Files.writeString(folder.resolve("options"), functions);
         Files.writeString(folder.resolve("launcher"), "set -eu; . ./options; weirlog_jvm_options; echo $options");
-        var builder = new ProcessBuilder("/usr/bin/script", "-qec", line, "/dev/null").directory(folder.toFile());
+        var builder = new ProcessBuilder("/usr/bin/script", "-qec", "stty cols 97; " + line, "/dev/null")
+                .directory(folder.toFile());
         builder.environment().put("SHELL", "/bin/sh");
         var shell = builder.start();
         var options = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, shell.waitFor());
         assertTrue(options.contains("terminal.output=true"), options);
+        assertTrue(options.contains("terminal.columns=97"), options);
         assertEquals(typed, options.contains("terminal.input=true"), options);
     }
 }
