@@ -12,7 +12,10 @@ weirlog_find_java() {
         on_path=$(readlink -f "$on_path" 2>/dev/null) &&
         on_path=${on_path%/bin/"$program"}
     for candidate in "${JAVA_HOME:-}" "${on_path:-}" /usr/lib/jvm/* /opt/* \
-        "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/*; do
+        "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* \
+        /Library/Java/JavaVirtualMachines/*/Contents/Home "$HOME"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+        /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
+        /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
         [ -n "$candidate" ] || continue
         feature=$(weirlog_java_feature "$candidate" "$program")
         if [ -n "$feature" ] && [ "$feature" -ge 25 ]; then
@@ -22,6 +25,7 @@ weirlog_find_java() {
         fi
     done
     echo "weirlog: needs Java 25 or newer ($program). Looked at JAVA_HOME, PATH, /usr/lib/jvm, /opt," \
-        "~/.sdkman/candidates/java and ~/.jdks. Install a JDK 25 or set JAVA_HOME to one." >&2
+        "~/.sdkman/candidates/java, ~/.jdks, and the folders of macOS and Homebrew." \
+        "Install a JDK 25 or set JAVA_HOME to one." >&2
     return 1
 }

@@ -15,9 +15,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The maps of index files: a process may have only so many, and a page of one may not be readable.
+@EnabledOnOs(value = OS.LINUX, disabledReason = "it reads /proc, and truncates mapped files")
 class IndexMapsTest {
     private static final int SEGMENTS = 20;
     private static final LogConfig CONFIG = LogConfig.builder()

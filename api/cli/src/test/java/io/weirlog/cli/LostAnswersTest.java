@@ -34,11 +34,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three brokers behind proxies that lose their answers again and again, and one that stops in the middle while it
 /// leads. A record that was not acknowledged is sent again, by the producer or by whoever uses it.
 @Timeout(180)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class LostAnswersTest {
     private static final int NODES = 3;
     private static final int PARTITIONS = 2;

@@ -22,10 +22,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A follower is in service and answers, but the records of its leader do not reach it.
 @Timeout(120)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class ExplainLagTest {
     /// The only controller, so that the proxy carries no metadata and no heartbeats.
     private static final int FOLLOWER = 1;

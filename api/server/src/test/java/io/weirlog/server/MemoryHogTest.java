@@ -37,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A client whose appends are not answered for long, since the partition has no leader, beside one at another address.
@@ -48,6 +50,7 @@ class MemoryHogTest {
 
     @Test
     @Tag("long")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
     void whoHoldsItsShareLeavesTheRestToOthers(@TempDir Path folder) throws Exception {
         try (var cluster = new TestCluster(folder, 2, 1)
                 .with(ConfigKeys.MAX_REQUEST_BYTES, "1MiB")

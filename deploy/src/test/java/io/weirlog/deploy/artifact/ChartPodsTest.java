@@ -25,10 +25,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the pods of the chart run: each becomes the node that it should be, and leaves as it should.
 @Tag("side-by-side")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts of pods are for Linux")
 class ChartPodsTest {
     @TempDir
     private Path folder;

@@ -29,6 +29,8 @@ import org.apache.kafka.common.GroupState;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
@@ -41,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Needs(Tool.KCAT)
 @ExtendWith(SharedNodes.class)
 @ResourceLock(value = SharedNodes.LOCK, mode = ResourceAccessMode.READ)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class KcatTest {
     private static final int COUNT = 2_000;
     private static final long TIME = 1_700_000_000_000L;

@@ -28,6 +28,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Order(2)
 @ExtendWith(SharedNodes.class)
 @ResourceLock(SharedNodes.LOCK)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class SmokeTest {
     private static final String TOPIC = "smoke";
     private static final String GROUP = "smoke-readers";

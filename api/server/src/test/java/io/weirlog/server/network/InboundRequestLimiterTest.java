@@ -56,9 +56,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Requests that are begun and not ended, at a port of which one address may fill a half.
 @Timeout(60)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has loopback addresses beside 127.0.0.1")
 class InboundRequestLimiterTest {
     private static final int MIB = 1 << 20;
     private static final int BYTES_MAX = 8 * MIB;
