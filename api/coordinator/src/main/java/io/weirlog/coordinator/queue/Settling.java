@@ -149,7 +149,15 @@ final class Settling {
                 && number > cursor.get().generation()
                 && number <= cursor.get().serial()
                 && settlement.end() <= cursor.get().position().offset();
-        return finished ? Outcome.ALREADY_SETTLED : Outcome.STALE;
+        return finished && !endsParkedJob(settlement) ? Outcome.ALREADY_SETTLED : Outcome.STALE;
+    }
+
+    /// A parked job has no slot, but will run again (Q2). Its page has no lease numbers, so a retry counts as a
+    /// repeated one.
+    private boolean endsParkedJob(Settlement settlement) {
+        var pages = queue.source(settlement.partition()).orElseThrow().pages();
+        return (settlement.verdict() instanceof Verdict.Done || settlement.verdict() instanceof Verdict.Bury)
+                && pages.jobsBetween(settlement.start().value(), settlement.end()) > 0;
     }
 
     /// Applies a verdict to a whole slot whose lease counts.

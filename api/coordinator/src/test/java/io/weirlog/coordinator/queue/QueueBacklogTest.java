@@ -14,6 +14,7 @@ import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueRequest.Action;
 import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.Settlement.Outcome;
 import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Verdict;
 import java.util.Comparator;
@@ -60,6 +61,20 @@ class QueueBacklogTest {
         bench.raise();
         assertEquals(1, takeAll(_ -> {}));
         assertEquals("mail 1-2", bench.text(bench.take(9, held.settle(Verdict.DONE))));
+    }
+
+    @Test
+    void aStaleReceiptDoesNotTakeAParkedJobForFinished() {
+        retry(10_000, settings());
+        put(bench.mail, 1);
+        var first = bench.take(1).getFirst();
+        bench.pass(QueueSettings.DEFAULT.leaseMillis());
+        var retry = bench.take(1).getFirst().settle(IN_AN_HOUR);
+        assertEquals(Outcome.SETTLED, bench.settle(retry));
+
+        assertEquals(Outcome.ALREADY_SETTLED, bench.settle(retry));
+        assertEquals(Outcome.STALE, bench.settle(first.settle(Verdict.DONE)));
+        assertEquals(Outcome.STALE, bench.settle(first.settle(new Verdict.Bury(""))));
     }
 
     @Test
