@@ -58,7 +58,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// A partition that this broker leads in epoch 1, as far as it knows. It cannot reach any other broker.
+/// A partition that this broker leads as far as it knows, by default in epoch 1. It cannot reach any other broker.
 public final class LedPartition implements AutoCloseable {
     public static final BrokerId SELF = new BrokerId(1);
     public static final String TOPIC = "orders";
@@ -77,8 +77,11 @@ public final class LedPartition implements AutoCloseable {
     }
 
     public LedPartition(Path folder, List<BrokerId> inSync, LogConfig config) throws Exception {
+        this(folder, inSync, config, new LeaderEpoch(1));
+    }
+
+    public LedPartition(Path folder, List<BrokerId> inSync, LogConfig config, LeaderEpoch epoch) throws Exception {
         this.folder = folder;
-        var epoch = new LeaderEpoch(1);
         var image = new PartitionImage(0, inSync, inSync, Optional.of(SELF), epoch, 1);
         feed.reset(MetadataState.EMPTY.evolve(
                 new MetadataEvent.TopicCreated(new TopicImage(TOPIC, ID.topicId(), List.of(image), Map.of()))));
