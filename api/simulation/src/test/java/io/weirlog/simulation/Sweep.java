@@ -6,9 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.PrimitiveIterator;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Runs consecutive seeds on several threads, and reports what they reached.
@@ -26,6 +29,7 @@ final class Sweep {
     private final long startNanos = System.nanoTime();
     private final Pairs pairs = new Pairs();
     private final Map<String, Long> counts = new TreeMap<>();
+    private final PrimitiveIterator.OfLong seeds;
     private long begun;
     private long ended;
     private long failed;
@@ -33,12 +37,25 @@ final class Sweep {
     /// @param time after which no seed begins
     /// @param failures after which no seed begins
     /// @param hang how long one seed may compute or be blocked; waiting for a processor does not count
-    record Limits(long from, long seeds, Duration time, long failures, int threads, Duration hang) {}
+    /// @param with seeds that do not draw this ingredient are skipped, and holes are then expected
+    record Limits(
+            long from,
+            long seeds,
+            Duration time,
+            long failures,
+            int threads,
+            Duration hang,
+            Optional<Ingredient> with) {}
 
     Sweep(Limits limits, LongFunction<SimRun> simulator, PrintStream out) {
         this.limits = limits;
         this.simulator = simulator;
         this.out = out;
+        this.seeds = LongStream.iterate(limits.from(), seed -> seed + 1)
+                .filter(seed -> limits.with()
+                        .map(wanted -> SimPlan.of(seed).has(wanted))
+                        .orElse(true))
+                .iterator();
     }
 
     /// Returns whether the sweep has passed.
@@ -55,9 +72,11 @@ final class Sweep {
     }
 
     private synchronized OptionalLong nextSeed() {
-        return begun < limits.seeds() && failed < limits.failures() && elapsed().compareTo(limits.time()) < 0
-                ? OptionalLong.of(limits.from() + begun++)
-                : OptionalLong.empty();
+        if (begun >= limits.seeds() || failed >= limits.failures() || elapsed().compareTo(limits.time()) >= 0) {
+            return OptionalLong.empty();
+        }
+        begun++;
+        return OptionalLong.of(seeds.nextLong());
     }
 
     private Duration elapsed() {
@@ -88,7 +107,7 @@ final class Sweep {
         Ingredient.all().forEach(ingredient -> counts.remove(ingredient.name()));
         counts.forEach((what, times) -> out.printf("%10d %s%n", times, what));
         pairs.print(out);
-        var holes = ended < SEEDS_WITHOUT_HOLES ? List.of() : pairs.holes();
+        var holes = ended < SEEDS_WITHOUT_HOLES || limits.with().isPresent() ? List.of() : pairs.holes();
         holes.forEach(hole -> out.println("never met: " + hole));
         out.printf(
                 "%d failed, from seed %d, in %d s%n",

@@ -23,9 +23,10 @@ class SweepTest {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
     private Duration hang = Duration.ofMinutes(1);
+    private Optional<Ingredient> with = Optional.empty();
 
     private boolean sweep(long seeds, LongFunction<SimRun> simulator) throws InterruptedException {
-        return new Sweep(new Sweep.Limits(5, seeds, Duration.ofHours(1), 10, 1, hang), simulator, out).run();
+        return new Sweep(new Sweep.Limits(5, seeds, Duration.ofHours(1), 10, 1, hang, with), simulator, out).run();
     }
 
     private void assertPrinted(String part, String lastLine) {
@@ -38,6 +39,14 @@ class SweepTest {
     void aFailedSeedIsNamedWithItsCommand() throws InterruptedException {
         assertFalse(sweep(3, seed -> seed == 6 ? SimRun.failed(new AssertionError("lost")) : PASSED));
         assertPrinted("./check sim --seed 6): lost", "3 seeds");
+    }
+
+    @Test
+    void aSweepCanKeepToOneIngredient() throws InterruptedException {
+        with = Optional.of(Workload.QUEUES);
+        assertTrue(
+                sweep(9, seed -> SimPlan.of(seed).has(Workload.QUEUES) ? PASSED : SimRun.failed(new AssertionError())));
+        assertPrinted("0 failed", "9 seeds");
     }
 
     @Test
@@ -59,6 +68,7 @@ class SweepTest {
     void wrongOptionsAreRefused() throws InterruptedException {
         assertEquals(2, Sweeps.run(out, "--sedes", "1"));
         assertEquals(2, Sweeps.run(out, "--seeds", "many"));
+        assertEquals(2, Sweeps.run(out, "--with", "SALT"));
         assertEquals(2, Sweeps.run(out, "--seeds"));
     }
 

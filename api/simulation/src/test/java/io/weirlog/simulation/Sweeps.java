@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The command line of the simulator, behind `./check sim`.
 final class Sweeps {
@@ -24,22 +25,33 @@ final class Sweeps {
     /// Returns the exit status: 1 if the sweep has failed, and 2 for a wrong command line.
     static int run(PrintStream out, String... arguments) throws InterruptedException {
         var options = new HashMap<String, Long>();
+        var with = Optional.<Ingredient>empty();
         for (var i = 0; i < arguments.length; i += 2) {
-            if (!OPTIONS.contains(arguments[i])
-                    || i + 1 == arguments.length
-                    || !arguments[i + 1].matches("[0-9]{1,18}")) {
+            var value = i + 1 < arguments.length ? arguments[i + 1] : "";
+            if (arguments[i].equals("--with")) {
+                with = Ingredient.all().stream()
+                        .filter(each -> each.name().equals(value))
+                        .findAny();
+                if (with.isEmpty()) {
+                    out.println("--with takes one of " + Ingredient.all());
+                    return 2;
+                }
+                continue;
+            }
+            if (!OPTIONS.contains(arguments[i]) || !value.matches("[0-9]{1,18}")) {
                 out.println(
                         "wrong option " + arguments[i] + ": each of " + OPTIONS + " takes a number of up to 18 digits");
                 return 2;
             }
-            options.put(arguments[i], Long.parseLong(arguments[i + 1]));
+            options.put(arguments[i], Long.parseLong(value));
         }
         var seed = options.get("--seed");
-        var passed = seed == null ? sweep(options, out) : replay(seed, out);
+        var passed = seed == null ? sweep(options, with, out) : replay(seed, out);
         return passed ? 0 : 1;
     }
 
-    private static boolean sweep(Map<String, Long> options, PrintStream out) throws InterruptedException {
+    private static boolean sweep(Map<String, Long> options, Optional<Ingredient> with, PrintStream out)
+            throws InterruptedException {
         var limits = new Sweep.Limits(
                 options.getOrDefault("--from", 1L),
                 options.getOrDefault("--seeds", options.containsKey("--minutes") ? Long.MAX_VALUE : SEEDS_DEFAULT),
@@ -47,7 +59,8 @@ final class Sweeps {
                 options.getOrDefault("--failures", FAILURES_DEFAULT),
                 Math.toIntExact(options.getOrDefault(
                         "--threads", (long) Runtime.getRuntime().availableProcessors())),
-                HANG);
+                HANG,
+                with);
         return new Sweep(limits, seed -> seed % TWICE_EVERY_SEEDS == 0 ? SimRun.twice(seed) : SimRun.of(seed), out)
                 .run();
     }
