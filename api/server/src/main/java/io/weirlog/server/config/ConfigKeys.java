@@ -303,7 +303,7 @@ public final class ConfigKeys {
             "internal.topics.check.interval",
             ConfigTypes.duration(Duration.ofMillis(100), Duration.ofHours(24)),
             "5s",
-            "Controllers: how often __offsets and __transactions are checked for missing replicas.");
+            "Controllers: how often the internal topics are checked for missing replicas.");
     public static final ConfigKey<Integer> SHARDS = key(
             "shards",
             ConfigTypes.integer(1, 256),

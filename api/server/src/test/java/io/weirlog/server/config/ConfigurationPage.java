@@ -18,8 +18,10 @@ final class ConfigurationPage {
             Map.entry(ConfigKeys.CONTROLLER_QUORUM, "Controllers and leaders"),
             Map.entry(ConfigKeys.SHARDS, "Requests and limits"),
             Map.entry(ConfigKeys.RECOVERY_THREADS, "Disks and replicas"),
-            Map.entry(ConfigKeys.LOG_CLEANER_THREADS, "Compaction"),
-            Map.entry(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "Moves and metrics"),
+            Map.entry(ConfigKeys.LOG_CLEANER_THREADS, "Compaction and scrubbing"),
+            Map.entry(ConfigKeys.REASSIGNMENT_BYTES_PER_SECOND, "Moves and balancing"),
+            Map.entry(ConfigKeys.ARCHIVE_URL, "The archive"),
+            Map.entry(ConfigKeys.METRICS_PER_PARTITION, "Metrics"),
             Map.entry(ConfigKeys.PRODUCER_ID_EXPIRATION_MS, "Producers and new topics"));
 
     /// Defaults that depend on the machine.
@@ -42,7 +44,7 @@ final class ConfigurationPage {
         page.text.append("## Node keys\n");
         ConfigKeys.ALL.forEach(page::key);
         page.text.append("\n## Topic configs\n");
-        page.text.append("\n| Config | Default | Meaning |\n|---|---|---|\n");
+        page.text.append("\n| Config | Default | Values | Meaning |\n|---|---|---|---|\n");
         TopicConfigs.keys().values().forEach(page::topicConfig);
         return page.text.toString();
     }
@@ -51,18 +53,18 @@ final class ConfigurationPage {
         var section = SECTIONS.get(key);
         if (section != null) {
             text.append("\n### ").append(section).append('\n');
-            text.append("\n| Key | Default | At run time | Meaning |\n|---|---|---|---|\n");
+            text.append("\n| Key | Default | Values | Meaning |\n|---|---|---|---|\n");
         }
         var measured = MEASURED.get(key);
         var byDefault = measured != null
                 ? measured
                 : key.defaultText().map(value -> shown(key.name(), value)).orElse("–");
         var scope = switch (key.scope()) {
-            case RESTART -> "no";
-            case CLUSTER -> "cluster only";
-            case NODE -> "yes";
+            case RESTART -> "";
+            case CLUSTER -> " **Run time**, cluster only.";
+            case NODE -> " **Run time.**";
         };
-        row(key.name(), byDefault + " | " + scope, key.doc(), key.type().range());
+        row(key.name(), byDefault, key.doc() + scope, key.type().range());
     }
 
     private void topicConfig(io.weirlog.metadata.core.TopicConfigKey key) {
@@ -75,8 +77,17 @@ final class ConfigurationPage {
     }
 
     private void row(String name, String byDefault, String meaning, String values) {
-        text.append(
-                "| `%s` | %s | %s *Values: %s.* |\n".formatted(name, byDefault, meaning, values.replace("*", "\\*")));
+        text.append("| `%s` | %s | %s | %s |\n".formatted(name, byDefault, cell(values), meaning));
+    }
+
+    /// Shortens the range of an error message to a table cell. The page explains numbers, units and ports once.
+    private static String cell(String values) {
+        return values.replaceAll("^a (whole number|size|duration) (from|of) |^one of ", "")
+                .replaceAll(", such as (8388608 or 8MiB|500ms or 30s)", "")
+                .replace(" from 0 (any free one) to 65535", "")
+                .replace(" name or address (without a port)", "")
+                .replace("the path of ", "")
+                .replace("*", "\\*");
     }
 
     /// With its size or time in units that people read.
