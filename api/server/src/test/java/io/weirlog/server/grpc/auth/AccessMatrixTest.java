@@ -151,7 +151,7 @@ class AccessMatrixTest {
         assertEquals(
                 RpcTable.table().stream().collect(Collectors.toMap(Rpc::shortName, Rpc::words, (a, _) -> a)),
                 rows,
-                "docs/security.md has: | `Service.Method` | what it takes |");
+                "docs/security.md has: | `Service.Method`, `OtherMethod` | what each takes |");
         try (var node = new Callers(Callers.setup(folder, "on").start())) {
             for (var method : METHODS.values()) {
                 check(node, method, Objects.requireNonNull(rows.get(Rpc.shortName(method.getFullMethodName()))));
@@ -334,9 +334,12 @@ class AccessMatrixTest {
         while (!Files.exists(page.resolve("docs/security.md"))) {
             page = Objects.requireNonNull(page.getParent());
         }
-        return Pattern.compile("^\\| `([A-Z][A-Za-z]+\\.[A-Z][A-Za-z]+)` \\| (.+) \\|$", Pattern.MULTILINE)
+        return Pattern.compile("^\\| `([A-Z]\\w+\\.)([A-Z][\\w`, ]+)` \\| (.+) \\|$", Pattern.MULTILINE)
                 .matcher(Files.readString(page.resolve("docs/security.md")))
                 .results()
-                .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
+                .flatMap(row -> Pattern.compile("`, `")
+                        .splitAsStream(row.group(2))
+                        .map(method -> Map.entry(row.group(1) + method, row.group(3))))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }
