@@ -9,6 +9,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// People open the address that `weirlog dev` prints, and use each page and each action.
+///
+/// The test fails if the browser reports an error, contacts another host, or shows a page wider than a phone. It needs
+/// Chromium, and `npm ci` in `deploy/console`. [ConsolePictures] renews the pictures of the manual.
 @Timeout(480)
 @Tag("side-by-side")
 class ConsoleTest {

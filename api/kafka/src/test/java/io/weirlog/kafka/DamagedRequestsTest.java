@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Requests in which some bytes are wrong: each is answered or ends its connection, and the next client notices
 /// nothing.
+///
+/// The long run is `-Dweirlog.fuzz.requests=100000`.
 class DamagedRequestsTest {
     private static final int COUNT = Integer.getInteger("weirlog.fuzz.requests", 2_000);
     private static final int QUICK_COUNT = 300;

@@ -25,6 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Sends the same requests to Apache Kafka and to Weirlog. Each difference between the answers must be in the table of
 /// `docs/kafka.md`. With `-Dweirlog.differential.requests=100000` it sends all edge values, and then random
 /// sequences until it has compared that many answers. `-Dweirlog.differential.seed` chooses the seed.
+///
+/// Edge values come from the message schemas; tagged fields get none. By default a fifth of those for requests that
+/// write is sent.
 @Tag("long")
 class DifferentialTest {
     private static final long REQUESTS_MIN = Long.getLong("weirlog.differential.requests", 0);

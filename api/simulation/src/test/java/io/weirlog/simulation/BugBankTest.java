@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /// Puts each known bug back, and searches for a seed that fails with it and passes without it. [BugSeeds] chooses
 /// the seeds to try.
+///
+/// `-Dweirlog.bugs.from=1000000` searches other seeds, and `-Dweirlog.bugs.only=A,B` chooses bugs.
 @Tag("long")
 class BugBankTest {
     private static final long FROM = Long.getLong("weirlog.bugs.from", 1);

@@ -22,6 +22,24 @@ import java.util.stream.Stream;
 /// Damages files of stopped brokers: indexes, snapshots of producers, and the synced end of logs. Brokers must
 /// rebuild the former (X2, P2) and fetch the latter again (L3). Batches are damaged once for each partition at
 /// most, so that another replica has them.
+///
+/// The disk faults of this class, [SimRot] and [SimLosses] leave out the cases that the product does not promise to
+/// survive, or that the oracles cannot follow:
+///
+/// - the loss of the last good (with `fsync`, synced) copy of a batch, or of a compacted log's last sound replica
+/// - the loss of both copies of a text file or of a tiered log's snapshot, or of both slots of `synced-offset`
+/// - in runs with moves, a wrong bit during a move or beside another damaged replica: only known damage stops a move
+/// - a loss above the saved watermark and the recorded generation, which a start cannot notice
+/// - a wrong bit beyond the synced offset, where the log is cut, unless another replica is sure to stay complete and
+///   sound
+/// - a wrong base offset beside a gap or at an end of a compacted segment, which may go unnoticed
+/// - a read error while a start reads the data directory itself, which counts as a failed disk
+/// - the election after a power failure, outside the main topic or in runs that exclude unclean elections
+/// - bits in the files of a running repair or compaction, in a directory's own files after a loss, and in a topic that
+///   gets deleted
+///
+/// The simulated operator restarts a broker after a failed write, directory or journal, and restores the last complete
+/// replica from a copy if that has lost its log.
 final class SimDamage implements Activity {
 
     private final ClusterSim cluster;

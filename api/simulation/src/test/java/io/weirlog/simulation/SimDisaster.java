@@ -10,6 +10,9 @@ import java.util.Random;
 ///
 /// It copies the store, the metadata and the disks at that moment, and continues from the copies when the run has
 /// ended. So the disaster meets all workloads and faults, and their oracles need not know of it.
+///
+/// The store never hides checkpoints, notes or marks from a listing, and no object while the operator takes newer
+/// heads. Users and clusters of version 0.3.0 are left out.
 final class SimDisaster implements Activity {
     private final ClusterSim first;
     private final Random random;

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 
 /// Creates a work queue, puts jobs into it now or with a delay, and lets [SimWorker]s work until it is empty. A
 /// [SimQueueOperator] intervenes meanwhile.
+///
+/// Rights, quotas, priorities, share consumers, and the loss of letters or of a queue's state are left out. So is a
+/// deletion before the queue's first read.
 final class SimQueues implements Activity {
     /// The queue, and the topic of its jobs.
     static final String NAME = "jobs";

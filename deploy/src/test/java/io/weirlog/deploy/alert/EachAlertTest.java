@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/// Fails if no test of this package fires an alert. Their Prometheus treats a minute of the rules as a second, and
+/// keeps the thresholds.
 class EachAlertTest {
     private static final Pattern ALERT = Pattern.compile("^ +- alert: (\\w+)$", Pattern.MULTILINE);
 

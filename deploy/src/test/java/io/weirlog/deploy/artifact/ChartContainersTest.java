@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The chart's pods in real containers, with all that the chart says of them: command, variables, volumes, limits,
 /// rights, probes, and what they do before they stop.
+///
+/// Unlike in Kubernetes, the Service balances by DNS and still leads to stopping pods.
 @Timeout(600)
 @Needs(Tool.PODMAN)
 @Tag("long")

@@ -25,6 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The image in real containers, run by the very commands of the documentation: one node, and three on a network of
 /// theirs, through the loss of each of them.
+///
+/// The test needs root, podman and iptables. It also needs `runc` if the kernel offers both kinds of control groups,
+/// because crun does not start then.
 @Tag("long")
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

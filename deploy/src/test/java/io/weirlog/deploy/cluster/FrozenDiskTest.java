@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes with default settings have one disk each. One disk after the other is frozen and thawed.
+///
+/// The test needs root and loop devices, and is skipped without them even with `WEIRLOG_REQUIRE_TOOLS`.
 @Tag("long")
 @Timeout(230)
 @Needs(Tool.LOOP_DEVICES)

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Delays many jobs on one node with a heap of 256 MB. The node is killed while all of them wait, and again while they
 /// come due. In between, a thousand further jobs come due each second, to measure their lateness.
+///
+/// The long run is `-Dweirlog.delayed.jobs=10000000`.
 @Tag("long")
 class ManyDelayedJobsTest {
     private static final int JOBS = Integer.getInteger("weirlog.delayed.jobs", 200_000);

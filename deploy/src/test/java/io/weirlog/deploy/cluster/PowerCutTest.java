@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real ext4 loses its power under a node that takes small appends. No other replica can make up for a loss.
+///
+/// The test needs root and loop devices, and is skipped without them even with `WEIRLOG_REQUIRE_TOOLS`. The long run is
+/// `-Dweirlog.power.cuts=30`.
 @Tag("long")
 @Needs(Tool.LOOP_DEVICES)
 class PowerCutTest {

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// at its offset, and the replicas the same byte for byte.
 ///
 /// The normal run moves 48 MiB; `-Dweirlog.reassign.bytes=5368709120` moves 5 GiB.
+///
+/// That run needs 15 GiB of disk.
 @Tag("long")
 class ReassignmentUnderLoadTest {
     private static final String TOPIC = "large";

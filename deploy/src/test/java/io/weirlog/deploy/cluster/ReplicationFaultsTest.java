@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes on three hosts, one of which is always in trouble, while clients write with acks=all and read.
 /// At the end nothing that was acknowledged is lost, nothing is in another order or there twice, and the replicas
 /// are the same byte for byte.
+///
+/// The long run is `-Dweirlog.faults.hits=3`.
 @Tag("long")
 @Needs(Tool.NETWORK_NAMESPACES)
 @Tag("side-by-side")

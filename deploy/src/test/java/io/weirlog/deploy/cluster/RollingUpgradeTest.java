@@ -40,6 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// fails, and nothing acknowledged is lost, repeated or out of order.
 ///
 /// `-Dweirlog.upgrade.back=10` goes back and forward ten times.
+///
+/// One node is killed each time, so that each version replays the other's journal. `balance.auto` is on, but has no
+/// cause to move replicas.
 @Needs(Tool.RELEASED_VERSION)
 @Timeout(3_600)
 @Tag("long")

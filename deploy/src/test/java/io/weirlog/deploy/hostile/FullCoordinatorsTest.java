@@ -44,6 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// One user fills the coordinators of a node with a heap of 256 MB: with transactional ids, with Writes, and with the
 /// notes of offsets. Another user's group and producer work throughout, and the node loads it all after a crash.
+///
+/// The long run is `-Dweirlog.coordinators.entries=1000000`.
 @Tag("long")
 class FullCoordinatorsTest {
     /// Of ids, and again of Writes. A million by hand.

@@ -59,6 +59,8 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// A connection is played by its seed. The first one is that of the run: `-Dweirlog.hostile.seed=7` begins with it
 /// again.
+///
+/// The test leaves out `raft.port` and `kafka.port`. The long run is `-Dweirlog.hostile.requests=1000000`.
 @Tag("long")
 class HostileRequestsTest {
     /// A million by hand.

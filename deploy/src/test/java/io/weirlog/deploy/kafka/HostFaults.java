@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Rounds of faults that hit one broker and the members of one host at the same time, each for a while. In
 /// three rounds each kind hits a broker once, and members once.
+///
+/// `-Dweirlog.transactions.seconds=600` makes the faults last longer, and `-Dweirlog.transactions.seed=7` repeats them.
 final class HostFaults {
     static final int HOSTS = KafkaNodes.COUNT + Members.HOSTS;
     /// How long new rounds begin. There are three at least.

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's own clients go on while leaders of partitions and coordinators of groups are killed (-9) in turn.
 /// Nothing that was acknowledged is lost, in another order or there twice, and no program hears of an error.
+///
+/// The long run is `-Dweirlog.kafka.kills=100`.
 @Tag("side-by-side")
 @Tag("long")
 class KafkaFaultsTest {

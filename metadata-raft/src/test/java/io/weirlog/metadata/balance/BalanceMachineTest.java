@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/// Checks the execution of plans under faults. The long run is `-Dweirlog.balance.seeds=1500`.
 class BalanceMachineTest {
     private static final int SEEDS = Integer.getInteger("weirlog.balance.seeds", 5);
 

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The model applies a plan to plain lists, and counts.
+///
+/// The long run is `-Dweirlog.balance.seeds=1500`.
 class BalancePlannerTest {
     private static final int SEEDS = Integer.getInteger("weirlog.balance.seeds", 60);
     /// Exactly 5 % counts as even, whatever the rounding.

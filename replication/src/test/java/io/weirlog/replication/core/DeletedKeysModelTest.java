@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /// Three real logs under random appends, cleanings, interruptions and elections, some of them kept by an older
 /// program in between: in the end each holds what the list of all committed records says.
+///
+/// The long run is `-Dweirlog.deletes.seeds=10000`.
 class DeletedKeysModelTest {
     private static final int SEEDS = Integer.getInteger("weirlog.deletes.seeds", 150);
     private static final int STEPS = 80;

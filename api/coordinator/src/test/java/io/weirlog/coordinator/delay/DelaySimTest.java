@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/// Runs the simulator of delays, also with known bugs put back. The long run is `-Dweirlog.delay.seeds=50000`.
 class DelaySimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.delay.seeds", 2_000);
     private static final int QUICK_SEEDS = 100;

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The assignors against properties that can be said in a line, on random groups.
+///
+/// The long run is `-Dweirlog.assignor.seeds=1000000`.
 class AssignorTest {
     private static final int SEEDS = Integer.getInteger("weirlog.assignor.seeds", 2_000);
 

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /// Members that come, go, stand still and start anew at random, on one coordinator that always answers: so it can be
 /// said
 /// how long a rebalance may take. `GroupSimTest` adds faults between them.
+///
+/// The long run is `-Dweirlog.churn.seeds=10000`.
 class ClassicChurnTest {
     private static final int SEEDS = Integer.getInteger("weirlog.churn.seeds", 100);
     private static final int STEP_MILLIS = 500;

@@ -22,6 +22,8 @@ import java.util.function.Consumer;
 ///
 /// Faults are on for some seconds. After that the queues must finish each job. A broken invariant throws an
 /// [io.weirlog.common.InvariantViolation].
+///
+/// The codec, the leaders' scan of real batches, the real movers and delay are left out.
 final class QueueSim {
     private static final long FAULT_MILLIS = 3000;
     private static final long END_MILLIS = 150_000;
