@@ -23,6 +23,7 @@ import io.weirlog.server.partition.BrokerMetadataPublisher;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.replication.ReplicationApi;
 import io.weirlog.server.status.NodeApi;
+import io.weirlog.server.status.OpenFileLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -46,6 +46,7 @@ import io.weirlog.server.settings.LocalSettings;
 import io.weirlog.server.settings.SettingChecks;
 import io.weirlog.server.status.LogProbes;
 import io.weirlog.server.status.LogReports;
+import io.weirlog.server.status.OpenFileLimit;
 import io.weirlog.server.tls.NodeTls;
 import io.weirlog.v1.QuorumServiceGrpc;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.weirlog.server.node;
+package io.weirlog.server.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

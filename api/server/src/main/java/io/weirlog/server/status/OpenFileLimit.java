@@ -1,4 +1,4 @@
-package io.weirlog.server.node;
+package io.weirlog.server.status;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.weirlog.log.storage.FileStorage;
@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Checks that the process's open file limit is high enough for its partitions.
-final class OpenFileLimit {
+public final class OpenFileLimit {
     /// File descriptors for connections, metadata, the JVM, and segments being rolled, cleaned or sent.
     private static final long BESIDE_PARTITIONS = 2048;
 
     private OpenFileLimit() {}
 
     /// Returns the limit; empty if the operating system does not report one.
-    static OptionalLong ofThisProcess() {
+    public static OptionalLong ofThisProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? OptionalLong.of(system.getMaxFileDescriptorCount())
                 : OptionalLong.empty();
     }
 
     /// Returns a warning for the operator; empty if the limit is high enough.
-    static Optional<String> warning(long openFilesMax, int partitions) {
+    public static Optional<String> warning(long openFilesMax, int partitions) {
         var needed = partitions + FileStorage.REOPENED_FILES_MAX + BESIDE_PARTITIONS;
         return openFilesMax >= needed
                 ? Optional.empty()
