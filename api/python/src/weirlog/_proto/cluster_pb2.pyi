@@ -29,6 +29,10 @@ HEALTH_PROBLEM_KIND_SILENT_BROKERS: HealthProblemKind
 HEALTH_PROBLEM_KIND_SILENT_CONTROLLERS: HealthProblemKind
 HEALTH_PROBLEM_KIND_UNDER_REPLICATED_PARTITIONS: HealthProblemKind
 HEALTH_PROBLEM_KIND_UNSPECIFIED: HealthProblemKind
+PRODUCTION_STATUS_FAIL: ProductionStatus
+PRODUCTION_STATUS_PASS: ProductionStatus
+PRODUCTION_STATUS_UNKNOWN: ProductionStatus
+PRODUCTION_STATUS_UNSPECIFIED: ProductionStatus
 
 class AlterCordonRequest(_message.Message):
     __slots__ = ["action", "broker_id", "directories", "request_id", "validate_only"]
@@ -165,18 +169,22 @@ class BrokerScrub(_message.Message):
     def __init__(self, broker_id: _Optional[int] = ..., replicas_left: _Optional[int] = ..., read_bytes: _Optional[int] = ..., damage: _Optional[_Iterable[_Union[ScrubDamage, _Mapping]]] = ..., damage_total: _Optional[int] = ..., unread_partitions: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class CheckHealthRequest(_message.Message):
-    __slots__ = []
-    def __init__(self) -> None: ...
+    __slots__ = ["production"]
+    PRODUCTION_FIELD_NUMBER: _ClassVar[int]
+    production: bool
+    def __init__(self, production: bool = ...) -> None: ...
 
 class CheckHealthResponse(_message.Message):
-    __slots__ = ["metadata_index", "notices", "problems"]
+    __slots__ = ["metadata_index", "notices", "problems", "production_checks"]
     METADATA_INDEX_FIELD_NUMBER: _ClassVar[int]
     NOTICES_FIELD_NUMBER: _ClassVar[int]
     PROBLEMS_FIELD_NUMBER: _ClassVar[int]
+    PRODUCTION_CHECKS_FIELD_NUMBER: _ClassVar[int]
     metadata_index: int
     notices: _containers.RepeatedScalarFieldContainer[str]
     problems: _containers.RepeatedCompositeFieldContainer[HealthProblem]
-    def __init__(self, problems: _Optional[_Iterable[_Union[HealthProblem, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., notices: _Optional[_Iterable[str]] = ...) -> None: ...
+    production_checks: _containers.RepeatedCompositeFieldContainer[ProductionCheck]
+    def __init__(self, problems: _Optional[_Iterable[_Union[HealthProblem, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., notices: _Optional[_Iterable[str]] = ..., production_checks: _Optional[_Iterable[_Union[ProductionCheck, _Mapping]]] = ...) -> None: ...
 
 class CheckStopRequest(_message.Message):
     __slots__ = ["broker_id"]
@@ -490,6 +498,18 @@ class PartitionLeader(_message.Message):
     partition: int
     def __init__(self, partition: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
+class ProductionCheck(_message.Message):
+    __slots__ = ["message", "name", "remedy", "status"]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    REMEDY_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    message: str
+    name: str
+    remedy: str
+    status: ProductionStatus
+    def __init__(self, name: _Optional[str] = ..., status: _Optional[_Union[ProductionStatus, str]] = ..., message: _Optional[str] = ..., remedy: _Optional[str] = ...) -> None: ...
+
 class RepairArchiveRequest(_message.Message):
     __slots__ = ["give_up", "offsets", "partition", "request_id", "topic"]
     GIVE_UP_FIELD_NUMBER: _ClassVar[int]
@@ -553,7 +573,7 @@ class ScrubTopicResponse(_message.Message):
     def __init__(self, request_id: _Optional[bytes] = ..., done: bool = ..., brokers: _Optional[_Iterable[_Union[BrokerScrub, _Mapping]]] = ..., silent_brokers: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class TopicArchiveStatus(_message.Message):
-    __slots__ = ["given_up_records", "lag", "lag_bytes", "lag_records", "losses", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "switching_off", "topic", "verification_age", "verification_problem"]
+    __slots__ = ["given_up_records", "lag", "lag_bytes", "lag_records", "losses", "overdue_partitions", "partition_count", "partitions", "problem", "reported_partitions", "size_bytes", "switching_off", "topic", "verification_age", "verification_problem", "verified_partitions"]
     GIVEN_UP_RECORDS_FIELD_NUMBER: _ClassVar[int]
     LAG_BYTES_FIELD_NUMBER: _ClassVar[int]
     LAG_FIELD_NUMBER: _ClassVar[int]
@@ -569,6 +589,7 @@ class TopicArchiveStatus(_message.Message):
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     VERIFICATION_AGE_FIELD_NUMBER: _ClassVar[int]
     VERIFICATION_PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    VERIFIED_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     given_up_records: int
     lag: _duration_pb2.Duration
     lag_bytes: int
@@ -584,7 +605,8 @@ class TopicArchiveStatus(_message.Message):
     topic: str
     verification_age: _duration_pb2.Duration
     verification_problem: str
-    def __init__(self, topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., reported_partitions: _Optional[int] = ..., lag_records: _Optional[int] = ..., lag_bytes: _Optional[int] = ..., lag: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., overdue_partitions: _Optional[int] = ..., problem: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[PartitionArchiveStatus, _Mapping]]] = ..., losses: _Optional[_Iterable[_Union[ArchiveLoss, _Mapping]]] = ..., verification_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., verification_problem: _Optional[str] = ..., given_up_records: _Optional[int] = ..., switching_off: bool = ...) -> None: ...
+    verified_partitions: int
+    def __init__(self, topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., size_bytes: _Optional[int] = ..., reported_partitions: _Optional[int] = ..., lag_records: _Optional[int] = ..., lag_bytes: _Optional[int] = ..., lag: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., overdue_partitions: _Optional[int] = ..., problem: _Optional[str] = ..., partitions: _Optional[_Iterable[_Union[PartitionArchiveStatus, _Mapping]]] = ..., losses: _Optional[_Iterable[_Union[ArchiveLoss, _Mapping]]] = ..., verification_age: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., verification_problem: _Optional[str] = ..., given_up_records: _Optional[int] = ..., switching_off: bool = ..., verified_partitions: _Optional[int] = ...) -> None: ...
 
 class TopicLeaders(_message.Message):
     __slots__ = ["partitions", "topic", "topic_id"]
@@ -631,6 +653,9 @@ class UpgradeClusterResponse(_message.Message):
     metadata_index: int
     newer_levels: _containers.RepeatedCompositeFieldContainer[FeatureLevel]
     def __init__(self, feature_level_before: _Optional[int] = ..., feature_level: _Optional[int] = ..., metadata_index: _Optional[int] = ..., newer_levels: _Optional[_Iterable[_Union[FeatureLevel, _Mapping]]] = ...) -> None: ...
+
+class ProductionStatus(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
 
 class HealthProblemKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

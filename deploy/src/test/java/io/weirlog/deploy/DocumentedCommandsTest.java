@@ -73,6 +73,7 @@ class DocumentedCommandsTest {
             new Elsewhere("/etc/weirlog/", "writes to the machine's configuration"),
             new Elsewhere(" (create|produce|status) archived\\b", "needs a store: DevArchiveTest runs them"),
             new Elsewhere(" bench ", "takes a minute: BenchCommandsTest has shorter runs"),
+            new Elsewhere(" health --production$", "fails on one node, as FirstPagesTest expects"),
             new Elsewhere(" --follow$", "never ends"));
 
     /// A task with its command, in the tables of the page of tasks.

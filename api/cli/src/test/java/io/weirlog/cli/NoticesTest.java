@@ -78,6 +78,13 @@ class NoticesTest {
     }
 
     @Test
+    void aBrokerWithoutTheChecklistIsNotReadyForProduction() throws IOException {
+        var said = runAgainst(new OpenBroker(), "cluster health --production");
+        assertEquals(1, said.code());
+        assertTrue(said.out().contains("\nunknown  version: "), said.out());
+    }
+
+    @Test
     void aRuleIsAddedAlthoughTopicsCannotBeListed() throws IOException {
         var said = runAgainst(new RulesOnly(), "acl add ann --read orders");
         assertEquals(0, said.code(), said.err());

@@ -17,6 +17,8 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.DrainBrokerRequest;
 import io.weirlog.v1.ElectLeadersRequest;
 import io.weirlog.v1.ListTopicsRequest;
+import io.weirlog.v1.ProductionCheck;
+import io.weirlog.v1.ProductionStatus;
 import io.weirlog.v1.SkipLostRecordsRequest;
 import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UpgradeClusterRequest;
@@ -223,6 +225,21 @@ public final class Admin {
         var health = calls.call(ClusterServiceGrpc.getCheckHealthMethod(), request, timeout);
         return new ClusterHealth(
                 health.getProblemsList().stream().map(FromProto::problem).toList(), health.getNoticesList());
+    }
+
+    /// Runs the production checklist. A broker before 0.4.0 yields one check, `version`, whose status is unknown.
+    public List<ProductionCheck> checkProduction() {
+        var request = CheckHealthRequest.newBuilder().setProduction(true).build();
+        var checks = calls.call(ClusterServiceGrpc.getCheckHealthMethod(), request, timeout)
+                .getProductionChecksList();
+        return checks.isEmpty()
+                ? List.of(ProductionCheck.newBuilder()
+                        .setName("version")
+                        .setStatus(ProductionStatus.PRODUCTION_STATUS_UNKNOWN)
+                        .setMessage("The answering broker is older than 0.4.0, and has no checklist.")
+                        .setRemedy("Upgrade it.")
+                        .build())
+                : checks;
     }
 
     /// Returns whether the brokers reach the archive's store, and how far each topic is archived.

@@ -6,16 +6,23 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.Json;
 import io.weirlog.client.ClusterHealth;
 import io.weirlog.client.HealthProblem;
+import io.weirlog.v1.ProductionCheck;
+import io.weirlog.v1.ProductionStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "health",
         description = "List the cluster's problems. Exits with 1 if there are any.",
         exitCodeList = {"0:healthy", "1:problems found, or no broker reachable", "2:invalid usage"})
 final class ClusterHealthCommand extends ClientCommand {
+    @Option(names = "--production", description = "Also run the production checklist; every check must pass.")
+    private boolean production;
+
     @Override
     public Integer call() {
         try (var client = bootstrap.client()) {
@@ -24,9 +31,45 @@ final class ClusterHealthCommand extends ClientCommand {
             if (!output.json()) {
                 health.notices().forEach(notice -> streams().err().println("notice: " + notice));
             }
+            if (production) {
+                return printChecklist(health, client.admin().checkProduction());
+            }
             print(() -> text(problems), () -> json(health));
             return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
+    }
+
+    private int printChecklist(ClusterHealth health, List<ProductionCheck> checks) {
+        boolean ready = health.problems().isEmpty()
+                && checks.stream().allMatch(check -> check.getStatus() == ProductionStatus.PRODUCTION_STATUS_PASS);
+        var lines = new ArrayList<>(List.of(text(health.problems()), ""));
+        var entries = new JsonArray();
+        for (var check : checks) {
+            lines.add("%-8s %s: %s".formatted(status(check), check.getName(), check.getMessage()));
+            if (!check.getRemedy().isEmpty()) {
+                lines.add("         " + check.getRemedy());
+            }
+            var entry = new JsonObject();
+            entry.addProperty("name", check.getName());
+            entry.addProperty("status", status(check));
+            entry.addProperty("message", check.getMessage());
+            entry.addProperty("remedy", check.getRemedy());
+            entries.add(entry);
+        }
+        lines.addAll(List.of("", ready ? "ready for production" : "not ready for production"));
+        var json = json(health);
+        json.addProperty("production_ready", ready);
+        json.add("production_checks", entries);
+        print(() -> String.join(System.lineSeparator(), lines), () -> json);
+        return ready ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private static String status(ProductionCheck check) {
+        return switch (check.getStatus()) {
+            case PRODUCTION_STATUS_PASS -> "pass";
+            case PRODUCTION_STATUS_FAIL -> "fail";
+            case PRODUCTION_STATUS_UNKNOWN, PRODUCTION_STATUS_UNSPECIFIED, UNRECOGNIZED -> "unknown";
+        };
     }
 
     private static String text(List<HealthProblem> problems) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 /// @param failure why the last verification did not finish
 /// @param retentionFailure why the store has not confirmed the records that this replica wants to delete
 /// @param ageMillis the time since the last verification, or since this broker began to lead; 0 on a follower
+/// @param verified whether this broker leads, and the age counts from a verification
 /// @param givenUpRecords the number of offsets in gaps
 /// @param settled false while a suspected loss or a repair is pending
 public record ArchiveHealth(
@@ -20,6 +21,7 @@ public record ArchiveHealth(
         Optional<String> failure,
         Optional<String> retentionFailure,
         long ageMillis,
+        boolean verified,
         long givenUpRecords,
         boolean settled) {
     public long lostRecords() {

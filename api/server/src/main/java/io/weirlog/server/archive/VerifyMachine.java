@@ -63,6 +63,7 @@ final class VerifyMachine {
     private long retryMillis = Long.MAX_VALUE;
     private long regularMillis = Long.MIN_VALUE;
     private long ageStartMillis;
+    private boolean verified;
     private long lossStartMillis;
     private long metadataIndexMin;
     private int fruitlessRounds;
@@ -83,6 +84,7 @@ final class VerifyMachine {
     void observe(ArchiveHead current, boolean isLeader, boolean isCompacted, long nowMillis) {
         if (isLeader && !leads && nowMillis >= regularMillis) {
             ageStartMillis = nowMillis;
+            verified = false;
         }
         leads = isLeader;
         compacted = isCompacted;
@@ -215,6 +217,7 @@ final class VerifyMachine {
         givenUpRecords = result.givenUpRecords();
         renewalVersion = ArchiveHead.NO_VERSION;
         ageStartMillis = nowMillis;
+        verified = true;
         regularMillis = nowMillis + intervalMillis;
         // A listing cannot reveal corruption, so a lost object stays suspect until it has been read in full.
         if (!doubted) {
@@ -263,6 +266,7 @@ final class VerifyMachine {
                 failure,
                 retentionFailure,
                 leads ? nowMillis - ageStartMillis : 0,
+                leads && verified,
                 leads ? givenUpRecords : 0,
                 settled);
     }

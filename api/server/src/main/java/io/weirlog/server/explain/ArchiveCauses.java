@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Finds the brokers that cannot use the archive's store, the uploads that are overdue, and lost objects.
@@ -20,6 +21,10 @@ public final class ArchiveCauses {
     private ArchiveCauses() {}
 
     static List<ArchiveFinding> of(BrokerReports.Answers answers) {
+        return of(answers, _ -> true);
+    }
+
+    static List<ArchiveFinding> of(BrokerReports.Answers answers, Predicate<String> topics) {
         var taken = folderTaken(answers);
         if (!taken.isEmpty()) {
             return taken;
@@ -31,7 +36,8 @@ public final class ArchiveCauses {
                         new BrokerId(broker.getBrokerId()),
                         Duration.ofMillis(ProtoTimes.millis(broker.getCheckpointAge()))));
         return Stream.concat(
-                        Stream.concat(failing(answers), checkpoint), ofTopics(answers.archiveLags().values().stream()))
+                        Stream.concat(failing(answers), checkpoint),
+                        ofTopics(answers.archiveLags().values().stream().filter(one -> topics.test(one.getTopic()))))
                 .toList();
     }
 

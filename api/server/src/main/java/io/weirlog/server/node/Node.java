@@ -98,7 +98,8 @@ public final class Node implements AutoCloseable {
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
             offered.add(metadata.settings()::definition);
-            var api = new NodeApi(identity, tls, consoleAddress().orElse(""));
+            var api = new NodeApi(
+                    identity, tls, config.network(), consoleAddress().orElse(""));
             offered.add(api::definition);
             internal = resources.opened(listen(config, tls, offered, executor));
             metadata.listening(new Endpoint(ownHost, internal.port()));

@@ -5,20 +5,24 @@ import io.weirlog.internal.v1.DescribeNodeRequest;
 import io.weirlog.internal.v1.DescribeNodeResponse;
 import io.weirlog.internal.v1.NodeServiceGrpc;
 import io.weirlog.server.BuildInfo;
+import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.tls.NodeTls;
+import java.util.Locale;
 
 /// Implements `weirlog.internal.v1.NodeService`, through which every node describes itself.
 public final class NodeApi {
     private final NodeIdentity identity;
     private final NodeTls tls;
+    private final NodeConfig.Network network;
     private final String consoleUrl;
 
     /// @param consoleUrl empty without a console
-    public NodeApi(NodeIdentity identity, NodeTls tls, String consoleUrl) {
+    public NodeApi(NodeIdentity identity, NodeTls tls, NodeConfig.Network network, String consoleUrl) {
         this.consoleUrl = consoleUrl;
         this.tls = tls;
+        this.network = network;
         this.identity = identity;
     }
 
@@ -38,6 +42,9 @@ public final class NodeApi {
                 .setVersion(BuildInfo.VERSION)
                 .setConsoleUrl(consoleUrl)
                 .setTlsMode(tls.mode().value())
+                .setAuthMode(network.auth().mode().name().toLowerCase(Locale.ROOT))
+                .setPlaintextHttp(
+                        network.httpPort().isPresent() && !network.http().tls())
                 .putAllPlaintextConnections(tls.plaintextConnections())
                 .build();
     }

@@ -9,14 +9,21 @@ import java.util.Optional;
 /// @param tlsMode empty for versions before 0.3.0, which have no transitional modes
 /// @param plaintextConnections that are open in a transitional mode, by listener
 /// @param consoleUrl empty without a console
+/// @param authMode the value of `auth.mode`; empty for versions before 0.4.0
+/// @param plaintextHttp whether `http.port` is open without `http.tls`
 public record NodeReport(
-        String version, Optional<TlsMode> tlsMode, Map<String, Integer> plaintextConnections, String consoleUrl) {
+        String version,
+        Optional<TlsMode> tlsMode,
+        Map<String, Integer> plaintextConnections,
+        String consoleUrl,
+        String authMode,
+        boolean plaintextHttp) {
     public NodeReport {
         plaintextConnections = Map.copyOf(plaintextConnections);
     }
 
     /// Returns the report of a node that names only its version.
     public static NodeReport ofVersion(String version) {
-        return new NodeReport(version, Optional.empty(), Map.of(), "");
+        return new NodeReport(version, Optional.empty(), Map.of(), "", "", false);
     }
 }

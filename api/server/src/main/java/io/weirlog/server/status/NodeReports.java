@@ -114,6 +114,12 @@ public final class NodeReports {
         var mode = Stream.of(TlsMode.values())
                 .filter(one -> one.value().equals(answer.getTlsMode()))
                 .findFirst();
-        return new NodeReport(answer.getVersion(), mode, answer.getPlaintextConnectionsMap(), answer.getConsoleUrl());
+        return new NodeReport(
+                answer.getVersion(),
+                mode,
+                answer.getPlaintextConnectionsMap(),
+                answer.getConsoleUrl(),
+                answer.getAuthMode(),
+                answer.getPlaintextHttp());
     }
 }

@@ -20,9 +20,13 @@ public final class OpenFileLimit {
                 : OptionalLong.empty();
     }
 
+    public static long needed(int partitions) {
+        return partitions + FileStorage.REOPENED_FILES_MAX + BESIDE_PARTITIONS;
+    }
+
     /// Returns a warning for the operator; empty if the limit is high enough.
     public static Optional<String> warning(long openFilesMax, int partitions) {
-        var needed = partitions + FileStorage.REOPENED_FILES_MAX + BESIDE_PARTITIONS;
+        var needed = needed(partitions);
         return openFilesMax >= needed
                 ? Optional.empty()
                 : Optional.of("this process may open " + openFilesMax + " files, and its " + partitions

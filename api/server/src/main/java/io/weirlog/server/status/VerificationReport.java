@@ -59,6 +59,7 @@ record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> pa
                 .setTopic(topic)
                 .addAllLosses(ArchiveLosses.of(health).limit(LOSSES_MAX).toList())
                 .setVerificationAge(ProtoTimes.duration(health.ageMillis()))
+                .setVerifiedPartitions(health.verified() ? 1 : 0)
                 .setGivenUpRecords(health.givenUpRecords());
         if (isOverdue(health)
                 || (health.failure().isPresent() && !health.losses().isEmpty())) {
@@ -78,6 +79,7 @@ record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> pa
                 .addAllLosses(ArchiveLosses.merge(
                         Stream.concat(one.getLossesList().stream(), other.getLossesList().stream()), LOSSES_MAX))
                 .setVerificationProblem((one.getVerificationProblem().isEmpty() ? other : one).getVerificationProblem())
+                .setVerifiedPartitions(one.getVerifiedPartitions() + other.getVerifiedPartitions())
                 .setGivenUpRecords(one.getGivenUpRecords() + other.getGivenUpRecords());
         return other.hasVerificationAge()
                         && Durations.compare(one.getVerificationAge(), other.getVerificationAge()) <= 0

@@ -1,8 +1,10 @@
 package io.weirlog.server.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.Backoff;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.OffsetRange;
@@ -63,6 +65,16 @@ class ArchiveVerifierTest {
 
     static void flip(UploadScene scene, String key) {
         Objects.requireNonNull(scene.store.objects().get(key))[30] ^= 1;
+    }
+
+    @Test
+    void aPartitionCountsAsVerifiedOnlyAfterAComparison() throws IOException {
+        var scene = archived();
+        assertTrue(settle(scene).verified());
+        var restarted = new VerifyMachine(new UploadConfig(100, 1_000, 200, 3, 2, new Backoff(10, 100)), 1_000);
+        restarted.observe(scene.head(), true, false, 0);
+        restarted.failed("the store is down", 1);
+        assertFalse(restarted.health(id(scene), Optional.empty(), 2).verified());
     }
 
     @ParameterizedTest

@@ -41,7 +41,8 @@ public final class BrokerPort {
                 metadata.feed(),
                 registry,
                 executor);
-        var node = new NodeApi(identity, metadata.tls(), "");
+        var node = new NodeApi(
+                identity, metadata.tls(), metadata.liveConfig().started().network(), "");
         services = new BrokerServices(
                 identity, metadata, devices, new BrokerServices.Dependencies(executor, registry, access, node));
         forClients = services.forClients().services().stream()

@@ -23,6 +23,7 @@ import io.weirlog.server.explain.ArchiveCauses;
 import io.weirlog.server.explain.CutRecords;
 import io.weirlog.server.explain.HealCauses;
 import io.weirlog.server.explain.LeaderlessPartitions;
+import io.weirlog.server.explain.ProductionChecks;
 import io.weirlog.server.explain.QuotaCauses;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.StrayNotices;
@@ -38,6 +39,7 @@ import io.weirlog.server.security.CallRights;
 import io.weirlog.server.status.BrokerObservations;
 import io.weirlog.server.status.NodeReport;
 import io.weirlog.v1.Broker;
+import io.weirlog.v1.CheckHealthRequest;
 import io.weirlog.v1.CheckHealthResponse;
 import io.weirlog.v1.CheckStopRequest;
 import io.weirlog.v1.CheckStopResponse;
@@ -50,6 +52,7 @@ import io.weirlog.v1.DrainBrokerResponse;
 import io.weirlog.v1.FeatureLevel;
 import io.weirlog.v1.NamedPartition;
 import io.weirlog.v1.PartitionLeader;
+import io.weirlog.v1.ProductionCheck;
 import io.weirlog.v1.TopicLeaders;
 import io.weirlog.v1.UnregisterBrokerRequest;
 import io.weirlog.v1.UnregisterBrokerResponse;
@@ -107,7 +110,7 @@ public final class ClusterApi {
     public ServerServiceDefinition definition() {
         return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
                 .async(ClusterServiceGrpc.getDescribeClusterMethod(), this::describeCluster)
-                .async(ClusterServiceGrpc.getCheckHealthMethod(), _ -> checkHealth())
+                .async(ClusterServiceGrpc.getCheckHealthMethod(), this::checkHealth)
                 .async(ClusterServiceGrpc.getCheckStopMethod(), this::checkStop)
                 .async(ClusterServiceGrpc.getDescribeHistoryMethod(), history::describeHistory)
                 .async(ClusterServiceGrpc.getListGroupLagsMethod(), history::listGroupLags)
@@ -197,12 +200,28 @@ public final class ClusterApi {
         return nodes.getOrDefault(id, NodeReport.ofVersion(""));
     }
 
-    private CompletableFuture<CheckHealthResponse> checkHealth() {
+    private CompletableFuture<CheckHealthResponse> checkHealth(CheckHealthRequest request) {
+        var rights = CallRights.current();
         var leaderless = LeaderlessPartitions.in(topics.image(), ClusterHealth.EXPLAINED_MAX);
-        return collector.takeWithLiveNodes(leaderless).thenCombine(notices.get(), ClusterApi::health);
+        return collector
+                .takeWithLiveNodes(leaderless)
+                .thenCombine(
+                        notices.get(),
+                        (snapshot, known) -> health(snapshot, known)
+                                .addAllProductionChecks(
+                                        request.getProduction() ? productionChecks(snapshot, rights) : List.of())
+                                .build());
     }
 
-    private static CheckHealthResponse health(Snapshot snapshot, List<String> notices) {
+    private static List<ProductionCheck> productionChecks(Snapshot snapshot, CallRights rights) {
+        return new ProductionChecks(
+                        snapshot,
+                        topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic),
+                        rights.seesSettings())
+                .run(ReplicaCounts.of(snapshot.image())::replicas);
+    }
+
+    private static CheckHealthResponse.Builder health(Snapshot snapshot, List<String> notices) {
         var answer = CheckHealthResponse.newBuilder()
                 .addAllProblems(ClusterHealth.problems(snapshot, Instant.now()))
                 .addAllNotices(notices)
@@ -214,7 +233,7 @@ public final class ClusterApi {
                 .addAllNotices(ArchiveCauses.notices(snapshot))
                 .setMetadataIndex(snapshot.image().index());
         snapshot.voters().flatMap(Voters::problem).ifPresent(answer::addProblems);
-        return answer.build();
+        return answer;
     }
 
     private CompletableFuture<CheckStopResponse> checkStop(CheckStopRequest request) {

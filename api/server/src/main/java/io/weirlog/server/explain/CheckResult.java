@@ -1,0 +1,67 @@
+package io.weirlog.server.explain;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.v1.ProductionCheck;
+import io.weirlog.v1.ProductionStatus;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/// Collects the findings of one production check. A fault outweighs a missing fact, and either prevents a pass.
+final class CheckResult {
+    private final String name;
+    private final Set<String> messages = new LinkedHashSet<>();
+    private final Set<String> remedies = new LinkedHashSet<>();
+    private boolean failed;
+
+    CheckResult(String name) {
+        this.name = name;
+    }
+
+    CheckResult failIf(boolean condition, String message, String remedy) {
+        failed |= condition;
+        return unknownIf(condition, message, remedy);
+    }
+
+    /// Fails if there are culprits, and names them after the message.
+    CheckResult failFor(Collection<?> culprits, String message, String remedy) {
+        failed |= !culprits.isEmpty();
+        return unknownFor(culprits, message, remedy);
+    }
+
+    void fail(Finding finding) {
+        var text = FindingTexts.of(finding);
+        failIf(true, text.what(), text.remedy());
+        remedies.add("`weirlog explain cluster` has the details.");
+    }
+
+    CheckResult unknownIf(boolean condition, String message, String remedy) {
+        if (condition) {
+            messages.add(message);
+            remedies.add(remedy);
+        }
+        return this;
+    }
+
+    CheckResult unknownFor(Collection<?> culprits, String message, String remedy) {
+        // A bare id would read like a count.
+        var names = culprits.stream()
+                .map(one -> one instanceof BrokerId ? "node " + one : one)
+                .toList();
+        return unknownIf(!culprits.isEmpty(), message + ": " + FindingTexts.names(names) + ".", remedy);
+    }
+
+    ProductionCheck orPass(String message) {
+        var check = ProductionCheck.newBuilder().setName(name);
+        if (messages.isEmpty()) {
+            return check.setStatus(ProductionStatus.PRODUCTION_STATUS_PASS)
+                    .setMessage(message)
+                    .build();
+        }
+        return check.setStatus(
+                        failed ? ProductionStatus.PRODUCTION_STATUS_FAIL : ProductionStatus.PRODUCTION_STATUS_UNKNOWN)
+                .setMessage(String.join(" ", messages))
+                .setRemedy(String.join(" ", remedies))
+                .build();
+    }
+}

@@ -1,0 +1,281 @@
+package io.weirlog.server.explain;
+
+import io.weirlog.common.BrokerId;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.InternalTopics;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.status.ArchiveReporter;
+import io.weirlog.server.status.BrokerReport;
+import io.weirlog.server.status.NodeReport;
+import io.weirlog.server.status.OpenFileLimit;
+import io.weirlog.server.status.Vitals;
+import io.weirlog.v1.BrokerArchiveStatus;
+import io.weirlog.v1.ProductionCheck;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+
+/// Checks a snapshot against the list in docs/production.md.
+public final class ProductionChecks {
+    /// Three copies leave a majority after the loss of one.
+    private static final int COPIES_MIN = 3;
+
+    /// Brokers report the heap for long-lived objects, which some collectors limit to two thirds of `-Xmx`.
+    private static final long HEAP_BYTES_MIN = 256L << 20;
+
+    private final Snapshot snapshot;
+    private final MetadataImage image;
+    private final List<BrokerId> brokers;
+    private final List<TopicImage> topics;
+    private final Predicate<String> seesTopic;
+    private final boolean hasHiddenTopics;
+    private final boolean seesSettings;
+
+    /// @param seesTopic whether the caller may see a topic and its configs
+    public ProductionChecks(Snapshot snapshot, Predicate<String> seesTopic, boolean seesSettings) {
+        this.snapshot = snapshot;
+        this.image = snapshot.image();
+        this.brokers = image.brokers().stream().map(BrokerImage::id).toList();
+        // The cluster replicates its internal topics itself, and the ordinary health check reports a shortfall.
+        var all = image.topics().stream()
+                .filter(topic -> !InternalTopics.isInternal(topic.name(), image.featureLevel()))
+                .toList();
+        this.topics = all.stream().filter(topic -> seesTopic.test(topic.name())).toList();
+        this.seesTopic = seesTopic;
+        this.hasHiddenTopics = topics.size() < all.size();
+        this.seesSettings = seesSettings;
+    }
+
+    /// @param hosted the number of replicas on a broker
+    public List<ProductionCheck> run(ToIntFunction<BrokerId> hosted) {
+        return List.of(
+                voters(), racks(), replicas(), minInSync(), logins(), tls(), heap(), openFiles(hosted), backup());
+    }
+
+    private ProductionCheck voters() {
+        var voters = snapshot.voters().orElse(new Voters(List.of(), List.of()));
+        var count = "The cluster has " + FindingTexts.count(voters.all().size(), "voting controller") + ".";
+        return withQuorum(new CheckResult("voters"))
+                .failIf(
+                        snapshot.voters().isPresent() && voters.all().size() < COPIES_MIN,
+                        count,
+                        "Run three or five: see `weirlog controller add`.")
+                .unknownFor(
+                        voters.silent().stream().map(BrokerId::new).toList(),
+                        "Controllers that are absent or far behind",
+                        "Start them.")
+                .orPass(count);
+    }
+
+    private ProductionCheck racks() {
+        long racks = racksOf(brokers);
+        var count = "The brokers are in " + FindingTexts.count(racks, "rack") + ".";
+        var remedy = "Spread the brokers over three racks or zones, and set broker.rack on each.";
+        return ofTopics("racks")
+                .failFor(
+                        brokers.stream().filter(id -> racksOf(List.of(id)) == 0).toList(),
+                        "Brokers without a rack",
+                        remedy)
+                .failIf(racks > 0 && racks < COPIES_MIN, count, remedy)
+                .failFor(
+                        topicsWith((_, one) -> racks >= COPIES_MIN
+                                && racksOf(one.settledReplicas())
+                                        < Math.min(
+                                                COPIES_MIN,
+                                                one.settledReplicas().size())),
+                        "Topics in too few racks",
+                        "Move their replicas with `weirlog topic reassign`.")
+                .orPass(count);
+    }
+
+    private long racksOf(List<BrokerId> ids) {
+        return ids.stream()
+                .flatMap(id -> image.broker(id).flatMap(BrokerImage::rack).stream())
+                .distinct()
+                .count();
+    }
+
+    private ProductionCheck replicas() {
+        return ofTopics("replicas")
+                .failIf(brokers.size() < COPIES_MIN, "The cluster has fewer than three brokers.", "Add brokers.")
+                .failFor(
+                        topicsWith((_, partition) -> partition.settledReplicas().size() < COPIES_MIN),
+                        "Topics with fewer than three replicas",
+                        "Run `weirlog topic alter NAME -r 3`.")
+                .orPass("Each topic has at least three replicas.");
+    }
+
+    private ProductionCheck minInSync() {
+        var remedy = "With three replicas, run `weirlog topic alter NAME -c min.insync.replicas=2`.";
+        return ofTopics("min.insync.replicas")
+                .failFor(
+                        topicsWith((topic, one) -> image.minInSync(topic, one) < 2),
+                        "Topics that acknowledge a single copy",
+                        remedy)
+                .failFor(
+                        topicsWith((topic, one) -> image.minInSync(topic, one)
+                                >= Math.max(2, one.settledReplicas().size())),
+                        "Topics that refuse writes while one broker is away",
+                        remedy)
+                .orPass("Each topic requires at least two copies, and can spare a replica.");
+    }
+
+    private ProductionCheck logins() {
+        return ofSettings("logins", brokers)
+                .failFor(
+                        nodesWith(
+                                brokers,
+                                node -> !node.authMode().isEmpty()
+                                        && !node.authMode().equals("on")),
+                        "Brokers that let every client do everything",
+                        "Create users and rules, then set auth.mode=on: see docs/security.md.")
+                .orPass("Each broker has auth.mode=on.");
+    }
+
+    private ProductionCheck tls() {
+        var nodes = new TreeSet<>(brokers);
+        nodes.addAll(snapshot.nodes().keySet());
+        snapshot.voters().ifPresent(voters -> voters.all().forEach(id -> nodes.add(new BrokerId(id))));
+        return withQuorum(ofSettings("tls", nodes))
+                .failFor(
+                        nodesWith(
+                                nodes,
+                                node -> node.tlsMode()
+                                        .filter(mode -> mode != TlsMode.ON)
+                                        .isPresent()),
+                        "Nodes that accept plain text",
+                        "Take tls.mode through allow and prefer to on: see docs/tls.md.")
+                .failFor(nodesWith(nodes, NodeReport::plaintextHttp), "Nodes with plain HTTP", "Set http.tls=true.")
+                .orPass("Each node has tls.mode=on, and TLS on its HTTP port, if any.");
+    }
+
+    private ProductionCheck heap() {
+        return ofVitals("heap", Vitals::liveBytesMax, ClusterFinding.HeapNearlyFull.class)
+                .failFor(
+                        brokersBelow(Vitals::liveBytesMax, _ -> HEAP_BYTES_MIN),
+                        "Brokers with less than 256 MiB for long-lived objects",
+                        "Set WEIRLOG_JAVA_OPTS=-Xmx512m, or more.")
+                .orPass("No broker's heap is small or nearly full.");
+    }
+
+    private ProductionCheck openFiles(ToIntFunction<BrokerId> hosted) {
+        ToLongFunction<BrokerId> needed = id -> OpenFileLimit.needed(hosted.applyAsInt(id));
+        return ofVitals("open-files", Vitals::openFilesMax, ClusterFinding.OpenFilesNearLimit.class)
+                .failFor(
+                        brokersBelow(Vitals::openFilesMax, needed),
+                        "Brokers that may open too few files",
+                        "Raise LimitNOFILE, or `ulimit -n`, to at least "
+                                + brokers.stream().mapToLong(needed).max().orElse(0) + ".")
+                .orPass("Each broker may open enough files.");
+    }
+
+    private ProductionCheck backup() {
+        var statuses = snapshot.answers().archiveLags();
+        var archived = topics.stream().filter(ArchiveReporter::isArchived).toList();
+        var unverified = archived.stream()
+                .filter(topic -> Optional.ofNullable(statuses.get(topic.name()))
+                        .filter(status -> status.getVerifiedPartitions()
+                                >= topic.partitions().size())
+                        .isEmpty())
+                .map(TopicImage::name)
+                .toList();
+        var result = withNodes(ofTopics("backup"), brokers)
+                .failIf(
+                        archived.isEmpty() && !hasHiddenTopics,
+                        "No topic is archived.",
+                        "Set archive.url on each broker, and remote.storage.enable=true on topics: see docs/backups.md.")
+                .unknownFor(
+                        unverified,
+                        "Topics without a known verification",
+                        "Check `weirlog archive status`, and ask again.");
+        ArchiveCauses.of(snapshot.answers(), seesTopic).forEach(result::fail);
+        long ageMillis = statuses.values().stream()
+                .mapToLong(one -> ProtoTimes.millis(one.getVerificationAge()))
+                .max()
+                .orElse(0);
+        long atRisk = snapshot.answers().archiveStores().stream()
+                .mapToLong(BrokerArchiveStatus::getAtRiskRecords)
+                .sum();
+        var others = topics.stream()
+                .filter(topic -> !ArchiveReporter.isArchived(topic))
+                .map(TopicImage::name)
+                .toList();
+        return result.orPass("The archive was verified " + FindingTexts.time(Duration.ofMillis(ageMillis))
+                + " ago. A restore would lack at most " + FindingTexts.count(atRisk, "record")
+                + (others.isEmpty() ? "." : ", and all of these topics: " + FindingTexts.names(others) + "."));
+    }
+
+    private CheckResult ofTopics(String name) {
+        return new CheckResult(name)
+                .unknownIf(topics.isEmpty() && !hasHiddenTopics, "The cluster has no topics.", "Create your topics.")
+                .unknownIf(hasHiddenTopics, "You may not see all topics and their configs.", "Ask as a super user.");
+    }
+
+    private CheckResult ofSettings(String name, Collection<BrokerId> nodes) {
+        return withNodes(new CheckResult(name), nodes)
+                .unknownIf(!seesSettings, "You may not see the nodes' settings.", "Ask as a super user.");
+    }
+
+    private CheckResult ofVitals(String name, ToLongFunction<Vitals> limit, Class<? extends Finding> nearLimit) {
+        var reports = snapshot.answers().reports();
+        var result = withNodes(new CheckResult(name), brokers);
+        reports.stream()
+                .flatMap(report -> VitalCauses.of(report).stream())
+                .filter(nearLimit::isInstance)
+                .forEach(result::fail);
+        return result.unknownFor(
+                reports.stream()
+                        .filter(one -> limit.applyAsLong(one.vitals()) <= 0)
+                        .map(BrokerReport::broker)
+                        .toList(),
+                "Brokers that report no limit",
+                "Check it on their machines.");
+    }
+
+    private CheckResult withQuorum(CheckResult result) {
+        return result.unknownIf(snapshot.voters().isEmpty(), "No active controller answers.", "Start the controllers.");
+    }
+
+    private CheckResult withNodes(CheckResult result, Collection<BrokerId> nodes) {
+        var unreported = nodes.stream()
+                .filter(id -> report(id).map(NodeReport::authMode).orElse("").isEmpty()
+                        || (brokers.contains(id) && snapshot.answers().of(id).isEmpty()));
+        return result.unknownFor(
+                unreported.toList(), "Nodes that are absent or older than 0.4.0", "Start or upgrade these nodes.");
+    }
+
+    private Optional<NodeReport> report(BrokerId node) {
+        return Optional.ofNullable(snapshot.nodes().get(node));
+    }
+
+    private List<BrokerId> nodesWith(Collection<BrokerId> nodes, Predicate<NodeReport> setting) {
+        return nodes.stream()
+                .filter(id -> seesSettings && report(id).filter(setting).isPresent())
+                .toList();
+    }
+
+    private List<BrokerId> brokersBelow(ToLongFunction<Vitals> limit, ToLongFunction<BrokerId> needed) {
+        return snapshot.answers().reports().stream()
+                .filter(one -> limit.applyAsLong(one.vitals()) > 0)
+                .filter(one -> limit.applyAsLong(one.vitals()) < needed.applyAsLong(one.broker()))
+                .map(BrokerReport::broker)
+                .toList();
+    }
+
+    private List<String> topicsWith(BiPredicate<TopicImage, PartitionImage> fault) {
+        return topics.stream()
+                .filter(topic -> topic.partitions().stream().anyMatch(partition -> fault.test(topic, partition)))
+                .map(TopicImage::name)
+                .toList();
+    }
+}

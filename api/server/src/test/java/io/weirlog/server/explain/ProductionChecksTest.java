@@ -1,0 +1,156 @@
+package io.weirlog.server.explain;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.common.BrokerEpoch;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
+import io.weirlog.common.TopicId;
+import io.weirlog.internal.v1.ArchiveVitals;
+import io.weirlog.internal.v1.ClientTroubles;
+import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.command.MetadataEvent;
+import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.config.TlsMode;
+import io.weirlog.server.status.BrokerReport;
+import io.weirlog.server.status.BrokerReports;
+import io.weirlog.server.status.NodeReport;
+import io.weirlog.server.status.Vitals;
+import io.weirlog.v1.ProductionCheck;
+import io.weirlog.v1.ProductionStatus;
+import io.weirlog.v1.TopicArchiveStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// These tests change one fact of a sound cluster at a time. `ProductionChecklistTest` has real nodes.
+class ProductionChecksTest {
+    private static final long GIB = 1L << 30;
+    private static final ProductionStatus FAIL = ProductionStatus.PRODUCTION_STATUS_FAIL;
+    private static final ProductionStatus UNKNOWN = ProductionStatus.PRODUCTION_STATUS_UNKNOWN;
+
+    private final TopicArchiveStatus.Builder archive =
+            TopicArchiveStatus.newBuilder().setTopic("orders").setVerifiedPartitions(1);
+    private NodeReport node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false);
+    private List<String> racks = List.of("a", "b", "c");
+    private long used;
+    private long limit = GIB;
+
+    @BeforeEach
+    void theSoundClusterPasses() {
+        assertEquals(Map.of(), unmet());
+    }
+
+    @Test
+    void olderNodesAreUnknown() {
+        node = new NodeReport("0.3.0", Optional.of(TlsMode.ON), Map.of(), "", "", false);
+        assertEquals(Map.of(UNKNOWN, "logins tls heap open-files backup"), unmet());
+    }
+
+    @Test
+    void transitionalModesFail() {
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.PREFER), Map.of(), "", "observe", false);
+        assertEquals(Map.of(FAIL, "logins tls"), unmet());
+    }
+
+    @Test
+    void plainHttpFails() {
+        node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", true);
+        assertEquals(Map.of(FAIL, "tls"), unmet());
+    }
+
+    @Test
+    void eachPartitionNeedsThreeRacks() {
+        racks = List.of("a", "a", "b");
+        assertEquals(Map.of(FAIL, "racks"), unmet());
+        racks = List.of("a", "a", "b", "c");
+        assertEquals(Map.of(FAIL, "racks"), unmet());
+    }
+
+    @Test
+    void limitsMustBeKnownAndLeaveRoom() {
+        used = GIB - 1;
+        assertEquals(Map.of(FAIL, "heap open-files"), unmet());
+        limit = 0;
+        assertEquals(Map.of(UNKNOWN, "heap open-files"), unmet());
+    }
+
+    @Test
+    void aBackupIsUnknownBeforeItsVerificationAndFailsWhenThatIsOverdue() {
+        archive.setVerifiedPartitions(0);
+        assertEquals(Map.of(UNKNOWN, "backup"), unmet());
+        archive.setVerificationProblem("the store is too slow");
+        assertEquals(Map.of(FAIL, "backup"), unmet());
+    }
+
+    private Map<ProductionStatus, String> unmet() {
+        var ids = IntStream.rangeClosed(1, racks.size()).mapToObj(BrokerId::new).toList();
+        var events = new ArrayList<MetadataEvent>();
+        ids.forEach(id -> events.add(new MetadataEvent.BrokerRegistered(broker(id))));
+        var replicas = ids.subList(0, 3);
+        events.add(new MetadataEvent.TopicCreated(new TopicImage(
+                "orders",
+                new TopicId(new UUID(1, 1)),
+                List.of(new PartitionImage(0, replicas, replicas, Optional.of(ids.getFirst()), new LeaderEpoch(0), 0)),
+                Map.of("min.insync.replicas", "2", "remote.storage.enable", "true"))));
+        var snapshot = new Snapshot(
+                MetadataImage.of(MetadataState.EMPTY.followed(1, events)),
+                true,
+                Optional.of(new Voters(List.of(1, 2, 3), List.of())),
+                new BrokerReports.Answers(ids.stream().map(this::report).toList(), List.of()),
+                Map.of(),
+                TroubleTimes.Known.NOTHING,
+                Map.of(),
+                ids.stream().collect(Collectors.toMap(id -> id, _ -> node)),
+                List.of(),
+                Map.of());
+        var checks = new ProductionChecks(snapshot, _ -> true, true).run(_ -> 1);
+        return checks.stream()
+                .filter(check -> check.getStatus() != ProductionStatus.PRODUCTION_STATUS_PASS)
+                .collect(Collectors.toMap(
+                        ProductionCheck::getStatus, ProductionCheck::getName, (one, other) -> one + " " + other));
+    }
+
+    private BrokerImage broker(BrokerId id) {
+        return new BrokerImage(
+                id,
+                new BrokerEpoch(1),
+                Optional.of(racks.get(id.value() - 1)),
+                Map.of(),
+                false,
+                false,
+                new UUID(2, id.value()),
+                List.of(),
+                FeatureRange.SUPPORTED,
+                Optional.empty());
+    }
+
+    private BrokerReport report(BrokerId id) {
+        var led = ArchiveVitals.newBuilder().addAllTopics(id.value() == 1 ? List.of(archive.build()) : List.of());
+        var vitals = new Vitals(
+                used, limit, used, limit, 0, Map.of(), List.of(), Map.of(), Map.of(), led.build(), List.of());
+        return new BrokerReport(
+                id,
+                Map.of(),
+                List.of(),
+                List.of(),
+                0,
+                Duration.ZERO,
+                Map.of(),
+                Map.of(),
+                vitals,
+                ClientTroubles.getDefaultInstance(),
+                List.of());
+    }
+}
