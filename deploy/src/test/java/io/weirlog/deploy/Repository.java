@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Where things are in a checkout.
 public final class Repository {
@@ -33,6 +34,16 @@ public final class Repository {
     public static List<String> shellCommands(Path document, String heading) throws IOException {
         return shellCommands(
                 Files.readString(document).split("\n" + heading + "\n", 2)[1].split("\n#+ ", 2)[0]);
+    }
+
+    /// Returns the code spans in a document's sentences and tables that consist of a program and its arguments.
+    public static List<String> inlineCommands(Path document) throws IOException {
+        return Pattern.compile("`([^`]+)`")
+                .matcher(Files.readString(document).replaceAll("(?s)```.*?```", ""))
+                .results()
+                .map(span -> span.group(1).replaceAll("\\s+", " "))
+                .filter(span -> span.matches("(?!-)[\\w./-]+ .+"))
+                .toList();
     }
 
     private static List<String> shellCommands(String text) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.JsonLogs;
 import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.archive.SeaweedFs;
@@ -210,10 +211,14 @@ class TarballTest {
         run("mkdir -p versions/opt && cp -R --preserve=timestamps '" + home + "' versions/opt/" + name);
         run("echo more >>versions/opt/" + name + "/share/doc/operations.md");
         var install = "DESTDIR=\"$PWD/versions\" ";
+        var back = Repository.inlineCommands(Repository.ROOT.resolve("docs/upgrading.md")).stream()
+                .filter(command -> command.startsWith("sudo /"))
+                .findFirst()
+                .orElseThrow();
         for (int i = 0; i < 2; i++) {
             run(install + "'" + home.resolve("install") + "'");
             assertEquals(List.of(name + "+2"), run("readlink versions/opt/weirlog"));
-            run(install + "versions/opt/" + name + "/install");
+            run(install + back.replace("sudo /", "versions/").replace("OLDER", Settings.version()));
             assertEquals(List.of(name), run("readlink versions/opt/weirlog"));
         }
         assertEquals(List.of("weirlog", name, name + "+2"), run("ls versions/opt"));
