@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 @Needs(Tool.GIT)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "releases are built on Linux")
-class ReleaseTest {
+class ReleaseScriptTest {
     private static final String NEXT = "98.7.6";
     private static final String KEPT = "deploy/src/test/resources/released/";
 
