@@ -35,16 +35,24 @@ final class Deferral {
         var first = ahead.first(source);
         long left = jobsMax;
         for (var run = first; isLike(run, first); run = ahead.first(source)) {
-            var keys = ahead.firstKeys();
+            var offered = ahead.firstRun();
+            int unused = (int) (offered.end().value() - run.start());
+            int countMax = (int) Math.min(left, unused);
+            int step = offered.hasOneKey() ? countMax : 1;
             int count = 0;
-            while (count < Math.min(left, keys.size()) && add(keys.get(count), run.start() + count, run.bytesEach())) {
-                count++;
+            while (count < countMax
+                    && add(
+                            offered.keyHash(offered.count() - unused + count),
+                            run.start() + count,
+                            step,
+                            run.bytesEach())) {
+                count += step;
             }
             if (count > 0) {
                 queue.feed().pass(source, run.part(run.start(), run.start() + count), changes);
                 left -= count;
             }
-            if (count < keys.size() || ahead.isEmpty()) {
+            if (count < unused || ahead.isEmpty()) {
                 break;
             }
         }
@@ -62,7 +70,7 @@ final class Deferral {
                 && run.timestampMillis() - first.timestampMillis() <= Pages.TIMESTAMP_SPREAD_MILLIS_MIN;
     }
 
-    private boolean add(Long key, long offset, int bytes) {
+    private boolean add(long key, long offset, int count, int bytesEach) {
         var jobs = byKey.get(key);
         if (jobs == null) {
             if (byKey.size() >= keysMax || (onlyBlocked && !queue.pages().keys().blocks(key, source))) {
@@ -73,8 +81,8 @@ final class Deferral {
         } else if (jobs.offsets.sizeBytes() >= QueueLimits.pageBytesTarget()) {
             return false;
         }
-        jobs.offsets.add(offset, offset + 1);
-        jobs.bytes += bytes;
+        jobs.offsets.add(offset, offset + count);
+        jobs.bytes += (long) count * bytesEach;
         return true;
     }
 }

@@ -101,6 +101,7 @@ final class Feed {
                 records,
                 records > 0 && !ahead.isExpected() && ahead.trouble().isEmpty(),
                 queue.settings().ordered(),
+                joinsKeys(source),
                 queue.settings().committedOnly() || source.ofDeadTopic(),
                 source.ofDeadTopic());
         if (records > 0 && ahead.isExpected()) {
@@ -110,6 +111,14 @@ final class Feed {
         }
         ahead.asked(demand);
         changes.demand(demand);
+    }
+
+    /// Each offer that a cursor passes costs a round trip and a commit, so a partition with parked jobs asks for long
+    /// ones. Other partitions would only wait longer for their first job.
+    private boolean joinsKeys(Source source) {
+        return queue.settings().ordered()
+                && source.pages().jobs() > 0
+                && source.lookahead().mayFit((long) recordsTarget() * Demand.JOINED_RECORDS_PER_RECORD);
     }
 
     private boolean wantsRecords(Source source) {

@@ -145,6 +145,7 @@ final class LetterScan {
                         (int) Math.min(goal - found, QueueLimits.JOBS_MAX),
                         false,
                         false,
+                        false,
                         true,
                         true);
                 part.inFlight = Optional.of(demand);

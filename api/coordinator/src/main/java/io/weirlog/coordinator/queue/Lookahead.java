@@ -8,7 +8,6 @@ import io.weirlog.coordinator.queue.message.QueueDescription;
 import io.weirlog.coordinator.queue.message.Start;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 
 /// The offered records after a partition's cursor, and the state of the demand for more. Kept in memory only.
@@ -57,6 +56,11 @@ final class Lookahead {
     /// The number of records to demand.
     int missingRecords(int recordsTarget) {
         return (int) Math.max(1, Math.min(recordsTarget, fittingRecords) - records);
+    }
+
+    /// Whether an offer of this many records is likely to fit into the memory.
+    boolean mayFit(long offeredRecords) {
+        return offeredRecords <= fittingRecords;
     }
 
     /// One past the last offset that the kept offers cover.
@@ -246,13 +250,12 @@ final class Lookahead {
                 run.epoch(),
                 Math.max(1, Math.ceilDiv(run.bytes(), run.count())),
                 run.timestampMillis(),
-                hasKeys ? run.keyHashes().get(consumed) : Offer.Run.NO_KEY);
+                hasKeys ? run.keyHash(consumed) : Offer.Run.NO_KEY);
     }
 
-    /// The key hashes of the first run's unused records. There must be a run with keys.
-    List<Long> firstKeys() {
-        var keys = runs.getFirst().keyHashes();
-        return keys.subList(consumed, keys.size());
+    /// The run of [#first], including its used records.
+    Offer.Run firstRun() {
+        return runs.getFirst();
     }
 
     void dropBefore(long offset) {

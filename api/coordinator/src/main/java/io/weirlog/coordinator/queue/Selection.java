@@ -170,7 +170,7 @@ final class Selection {
         if (queue.hasControls() && (!serves || queue.pages().keys().blocks(first.keyHash(), source))) {
             // A kick's end and the order after a growth are known only for the first run.
             long jobsMax = source.ofDeadTopic() || queue.growths().concerns(source)
-                    ? Math.min(source.lookahead().firstKeys().size(), passable(source))
+                    ? Math.min(source.lookahead().firstRun().end().value() - first.start(), passable(source))
                     : Long.MAX_VALUE;
             boolean passed = new Deferral(queue, source, serves).run(jobsMax, changes);
             room = queue.room();

@@ -54,6 +54,20 @@ class QueueBacklogTest {
     }
 
     @Test
+    void aBacklogOfOneKeyIsPassedWithFewWrites() {
+        bench.budgetBytes = 4 << 20;
+        bench.raise();
+        holdHotKey();
+        bench.mail.append(COMMITTED, 7);
+        assertEquals(List.of(), bench.take(1));
+        int before = bench.log.size();
+        bench.mail.append(COMMITTED, LongStream.generate(() -> 7).limit(200_000).toArray());
+        assertEquals(List.of(), bench.take(1));
+        assertEquals(2, bench.log.size() - before, "one page and the cursor");
+        assertEquals(220_000, bench.describe().hotKey().orElseThrow().blocked());
+    }
+
+    @Test
     void theRaiseFreesAQueueThatAHotKeyHasFilled() {
         var held = holdHotKey();
         bench.mail.append(COMMITTED, 8);

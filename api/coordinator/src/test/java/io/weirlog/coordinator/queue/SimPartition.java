@@ -175,13 +175,14 @@ final class SimPartition {
                 keys.add(log.get(at).key);
             }
             if (!keys.isEmpty()) {
+                boolean joins = demand.joinsKeys() && keys.stream().distinct().count() == 1;
                 runs.add(new Offer.Run(
                         new Offset(next),
                         keys.size(),
                         keys.size() * RECORD_BYTES,
                         new LeaderEpoch(first.epoch),
                         next,
-                        demand.keys() ? keys : List.of(),
+                        demand.keys() ? keys.subList(0, joins ? 1 : keys.size()) : List.of(),
                         compacted));
                 compacted = 0;
             } else if (first.compacted) {

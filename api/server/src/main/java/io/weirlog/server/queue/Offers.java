@@ -58,6 +58,7 @@ public final class Offers {
                 .setRecordsMax(demand.recordsMax())
                 .setWaits(demand.waits())
                 .setWithKeys(demand.keys())
+                .setJoinsKeys(demand.joinsKeys())
                 .setCommittedOnly(demand.committedOnly());
         if (demand.lettersOnly()) {
             request.setLettersOf(demand.queue());

@@ -1,9 +1,7 @@
 package io.weirlog.server.queue;
 
-import com.google.common.hash.Hashing;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.weirlog.common.LeaderEpoch;
-import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferedRun;
@@ -26,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the jobs in a slice of a log, as runs of consecutive offsets.
 ///
@@ -163,31 +160,28 @@ final class RunScan {
         if (!batch.crcIsValid()) {
             throw new MalformedBatchException("the checksum of " + batch + " is wrong");
         }
-        var found = new ArrayList<OfferedRun.Builder>();
+        var found = new BatchRuns(request, start -> newRun(batch, start));
         long end = batch.nextOffset();
         long seen = Math.max(next, batch.baseOffset());
         long lacking = compacted + seen - next;
         if (hasJobs(batch)) {
             var reader = RecordReader.open(batch, unpackedBytesMax);
             // A compressed batch may have millions of records, and each adds to the offer.
-            for (int count = 0; reader.next(); ) {
-                if (count == QueueLimits.JOBS_MAX) {
+            while (reader.next()) {
+                if (found.weight() >= QueueLimits.JOBS_MAX) {
                     end = reader.offset();
                     break;
                 }
                 lacking += Math.max(0, reader.offset() - seen);
                 seen = Math.max(seen, reader.offset() + 1);
                 if (reader.offset() >= next && isJob(reader)) {
-                    addRecord(found, batch, reader, lacking);
+                    found.add(reader, lacking);
                     lacking = 0;
-                    count++;
                 }
             }
         }
-        for (var run : found) {
-            runs.add(run.build());
-            records += run.getCount();
-        }
+        runs.addAll(found.finish());
+        records += found.weight();
         compacted = lacking + (batch.isControl() || aborted.has(batch) ? 0 : end - seen);
         endsWithinBatch = end < batch.nextOffset();
         next = end;
@@ -199,27 +193,6 @@ final class RunScan {
                 || reader.headers()
                         .contains(new RecordHeader(
                                 QUEUE_HEADER, request.getLettersOfBytes().toByteArray()));
-    }
-
-    private void addRecord(List<OfferedRun.Builder> found, RecordBatch batch, RecordReader reader, long lacking) {
-        if (found.isEmpty()
-                || found.getLast().getStartOffset() + found.getLast().getCount() != reader.offset()) {
-            found.add(newRun(batch, reader.offset()).setCompactedBefore(lacking));
-        }
-        var run = found.getLast();
-        run.setCount(run.getCount() + 1).setSizeBytes(run.getSizeBytes() + reader.recordBytes());
-        if (request.getWithKeys()) {
-            run.addKeyHashes(hash(reader.key()));
-        }
-    }
-
-    /// Coordinators store these hashes, so the function must never change.
-    static long hash(@Nullable ByteBuffer key) {
-        if (key == null) {
-            return Offer.Run.NO_KEY;
-        }
-        long hash = Hashing.murmur3_128().hashBytes(key.duplicate()).asLong();
-        return hash == Offer.Run.NO_KEY ? 1 : hash;
     }
 
     private OfferedRun.Builder newRun(RecordBatch batch, long start) {

@@ -5,20 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
+import io.weirlog.coordinator.queue.message.Demand;
+import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.internal.v1.OfferRecordsRequest;
+import io.weirlog.internal.v1.OfferedRun;
 import io.weirlog.log.LogSlice;
 import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.partition.PartitionReadResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RunScanTest {
@@ -38,17 +44,52 @@ class RunScanTest {
     }
 
     private static RunScan scan(ByteBuffer log, long from, int recordsMax, boolean keys) {
-        var end = new Offset(END);
+        return scan(
+                log,
+                from,
+                new Offset(END),
+                OfferRecordsRequest.newBuilder().setRecordsMax(recordsMax).setWithKeys(keys));
+    }
+
+    /// Scans one batch that has a record for each character, with the key of [#key].
+    private static RunScan scanKeys(String keys, boolean joins) throws Exception {
+        var batch = new RecordBatchBuilder(Compression.NONE, 256);
+        keys.chars().forEach(key -> batch.append(1_000, key(key), null, List.of()));
+        var request = OfferRecordsRequest.newBuilder()
+                .setRecordsMax(1)
+                .setWithKeys(true)
+                .setJoinsKeys(joins);
+        var scan = scan(batch.build(), 0, new Offset(keys.length()), request);
+        scan.run();
+        return scan;
+    }
+
+    private static byte @Nullable [] key(int name) {
+        return switch (name) {
+            case '-' -> null;
+            case '_' -> new byte[0];
+            case 'A' -> new byte[] {'a', 0, 0};
+            default -> new byte[] {(byte) name, 0};
+        };
+    }
+
+    private static List<Long> hashes(RunScan scan) {
+        return scan.runs().stream()
+                .map(run -> run.getKeyHashesCount() == 1
+                        ? Collections.nCopies(run.getCount(), run.getKeyHashes(0))
+                        : run.getKeyHashesList())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static RunScan scan(ByteBuffer log, long from, Offset end, OfferRecordsRequest.Builder request) {
         var epoch = new LeaderEpoch(9);
         var data = new PartitionReadResult.Data(
                 LogSlice.ofCopy(log, Offset.ZERO, end), Offset.ZERO, end, end, end, epoch, List.of(), Optional.empty());
         return new RunScan(
                 data,
                 from,
-                OfferRecordsRequest.newBuilder()
-                        .setRecordsMax(recordsMax)
-                        .setWithKeys(keys)
-                        .build(),
+                request.build(),
                 offset -> Optional.of(epoch).filter(_ -> offset > 0),
                 new RunScan.Permits(new Semaphore(1), new Semaphore(1)));
     }
@@ -113,7 +154,33 @@ class RunScanTest {
     }
 
     @Test
+    void recordsWithOneKeyShareAHashOnRequest() throws Exception {
+        var keys = "a".repeat(50) + "b".repeat(20) + "aaAa_-_a--a";
+        var expected = keys.chars()
+                .mapToObj(key -> BatchRuns.hash(
+                        Optional.ofNullable(key(key)).map(ByteBuffer::wrap).orElse(null)))
+                .toList();
+        assertEquals(expected, scanKeys(keys, false).runs().getFirst().getKeyHashesList());
+        var joined = scanKeys(keys, true);
+        assertEquals(expected, hashes(joined));
+        assertEquals(LongStream.range(0, keys.length()).boxed().toList(), offsets(joined));
+        assertEquals(
+                List.of(1, 1, 11),
+                joined.runs().stream().map(OfferedRun::getKeyHashesCount).toList());
+    }
+
+    @Test
+    void anOfferOfOneKeyIsLongerButBounded() throws Exception {
+        int bound = QueueLimits.JOBS_MAX * Demand.JOINED_RECORDS_PER_RECORD;
+        long scanned = scanKeys("a".repeat(bound + 1), true).next();
+        assertTrue(scanned > bound / 2 && scanned <= bound, scanned + " records");
+        assertEquals(
+                QueueLimits.JOBS_MAX,
+                scanKeys("ab".repeat(QueueLimits.JOBS_MAX), true).next());
+    }
+
+    @Test
     void keysAreHashedByMurmur3() {
-        assertEquals(0xcbd8a7b341bd9b02L, RunScan.hash(StandardCharsets.UTF_8.encode("hello")));
+        assertEquals(0xcbd8a7b341bd9b02L, BatchRuns.hash(StandardCharsets.UTF_8.encode("hello")));
     }
 }

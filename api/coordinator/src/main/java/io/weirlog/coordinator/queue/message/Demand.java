@@ -13,6 +13,7 @@ import java.util.Optional;
 /// @param recordsMax may be exceeded to finish a batch; 0 asks only for the bounds of the log
 /// @param waits whether the leader should wait for records, some seconds at most, if it has none
 /// @param keys whether runs need key hashes
+/// @param joinsKeys whether a run whose records have one key may have a single hash
 /// @param committedOnly whether to stop at the last stable offset and to leave out aborted records
 /// @param lettersOnly whether to leave out all records but the dead letters of this queue
 public record Demand(
@@ -24,7 +25,10 @@ public record Demand(
         int recordsMax,
         boolean waits,
         boolean keys,
+        boolean joinsKeys,
         boolean committedOnly,
         boolean lettersOnly) {
     public static final long ANSWER_MILLIS_MAX = 30_000;
+    /// This many records that share a hash count as one for `recordsMax`. They cost only the time of the scan.
+    public static final int JOINED_RECORDS_PER_RECORD = 32;
 }

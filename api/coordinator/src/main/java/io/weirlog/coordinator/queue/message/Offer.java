@@ -54,7 +54,8 @@ public sealed interface Offer {
     ///
     /// @param bytes the size of all its records
     /// @param keyHashes one for each record if the demand asked for keys, with [#NO_KEY] for a record without one;
-    ///     otherwise empty. The hashes are stored, so their function must never change.
+    ///     otherwise empty. With [Demand#joinsKeys] one may stand for all records. The hashes are stored, so their
+    ///     function must never change.
     /// @param compactedBefore the offsets since the previous run that the log lacks
     record Run(
             Offset start,
@@ -78,6 +79,14 @@ public sealed interface Offer {
             return more == 0
                     ? this
                     : new Run(start, count, bytes, epoch, timestampMillis, keyHashes, compactedBefore + more);
+        }
+
+        public boolean hasOneKey() {
+            return keyHashes.size() == 1;
+        }
+
+        public long keyHash(int index) {
+            return keyHashes.get(hasOneKey() ? 0 : index);
         }
 
         public Offset end() {

@@ -45,7 +45,8 @@ public final class RequestChecks {
             if (start < next
                     || run.count() <= 0
                     || run.count() > offer.next().value() - start
-                    || run.keyHashes().size() != (demand.keys() ? run.count() : 0)) {
+                    || (run.keyHashes().size() != (demand.keys() ? run.count() : 0)
+                            && !(demand.joinsKeys() && run.hasOneKey()))) {
                 return false;
             }
             next = start + run.count();
