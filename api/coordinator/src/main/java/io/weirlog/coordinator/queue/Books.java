@@ -111,14 +111,16 @@ final class Books {
         };
     }
 
-    /// Returns an unresolved cursor's start if a broker has found it in the log. Jobs that were deleted from there on
-    /// are gone. The offset 0 counts only after a seek, because a creation also uses it when no leader answers.
+    /// Returns an unresolved cursor's start if the log is known to have had it. Jobs that were deleted from there on
+    /// are gone. The offset 0 is doubtful in a queue with a later start: a broker sends it if no leader answers.
     Optional<Offset> confirmedStart() {
         var cursor = source.cursor();
         return queue.hasControls()
                         && !source.ofDeadTopic()
                         && cursor.unresolved().orElseThrow() instanceof Start.At(var offset)
-                        && (offset.value() > 0 || cursor.marks().began().isPresent())
+                        && (offset.value() > 0
+                                || cursor.marks().began().isPresent()
+                                || queue.settings().start().equals(Start.EARLIEST))
                 ? Optional.of(offset)
                 : Optional.empty();
     }

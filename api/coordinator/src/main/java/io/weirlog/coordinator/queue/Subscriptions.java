@@ -58,13 +58,16 @@ final class Subscriptions {
                     ? settings.topics().values().stream().max(Integer::compare).orElse(0)
                     : settings.topics().getOrDefault(name, 0);
             int partitionsBefore = queue.sourcesOf(topic.get().id()).size();
+            // An added partition was empty at first, so its deleted jobs count. A new topic may be a restored one.
+            var laterStart =
+                    queue.hasControls() && !dead && partitionsBefore > 0 ? new Start.At(Offset.ZERO) : Start.EARLIEST;
             for (int number = 0; number < topic.get().partitions(); number++) {
                 var partition = new TopicPartition(topic.get().id(), number);
                 var known = queue.source(partition);
                 if (known.isEmpty() && !isAdded && --room < 0) {
                     break;
                 }
-                var start = isAdded ? start(partition, dead, queue.meta(), offsets) : Start.EARLIEST;
+                var start = isAdded ? start(partition, dead, queue.meta(), offsets) : laterStart;
                 var source = known.orElseGet(() -> add(queue, partition, start, topics, changes));
                 boolean changesRole = source.ofDeadTopic() != dead;
                 if (changesRole) {

@@ -229,7 +229,12 @@ class BooksTest {
     private void createAgainAt(long offset) {
         bench.ask(new QueueRequest.Delete(QUEUE, bench.id()));
         bench.ask(new QueueRequest.Create(
-                QUEUE, bench.id(), 77, "ann", settings().build(), Map.of(bench.mail.id, new Offset(offset))));
+                QUEUE,
+                bench.id(),
+                77,
+                "ann",
+                settings().start(Start.LATEST).build(),
+                Map.of(bench.mail.id, new Offset(offset))));
     }
 
     @Test

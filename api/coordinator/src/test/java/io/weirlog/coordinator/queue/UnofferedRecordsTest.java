@@ -46,6 +46,40 @@ class UnofferedRecordsTest {
     }
 
     @Test
+    void jobsThatAreDeletedBetweenTheCreationAndTheFirstOfferAreGone() {
+        bench.raise();
+        bench.silent.add(bench.mail);
+        bench.ask(new QueueRequest.Create(
+                QueueBench.QUEUE,
+                bench.id(),
+                1,
+                "ann",
+                QueueBench.settings().build(),
+                Map.of(bench.mail.id, Offset.ZERO)));
+        assertDeletedJobsAreGone(bench.mail);
+    }
+
+    @Test
+    void jobsThatAreDeletedBeforeTheFirstOfferOfAnAddedPartitionAreGone() {
+        bench.raise();
+        bench.create(QueueBench.settings());
+        var added = bench.topics.addPartition("mail");
+        bench.silent.add(added);
+        bench.announceTopics();
+        assertDeletedJobsAreGone(added);
+    }
+
+    private void assertDeletedJobsAreGone(SimPartition silent) {
+        QueueBench.put(silent, 10);
+        silent.deleteBefore(4);
+        bench.silent.clear();
+        bench.reload();
+        assertEquals("mail 4-10", bench.text(bench.take(10)));
+        var totals = bench.describe().totals();
+        assertEquals(List.of(10L, 4L), List.of(totals.intake().put(), totals.gone()));
+    }
+
+    @Test
     void aSeekCountsTheCompactedJobsThatItPasses() {
         bench.raise();
         QueueBench.put(bench.mail, 8);

@@ -90,9 +90,9 @@ public final class QueuePositions {
                 .toList();
         return find(queries, SettingsMessages.isolation(after))
                 .thenApply(found -> found.stream()
-                        // Without a leader the offset is 0, which the coordinator raises to the log's start.
+                        // Without a leader the offset is 0. It is sent only where the queue's start would skip records.
                         .filter(one -> !one.listed().hasProblem()
-                                || one.query().getPosition().hasEarliest())
+                                || !one.query().getPosition().equals(start))
                         .map(Found::offset)
                         .toList());
     }
