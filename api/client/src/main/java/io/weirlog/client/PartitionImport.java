@@ -3,22 +3,19 @@ package io.weirlog.client;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.weirlog.record.RecordBatch;
-import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceInitial;
 import io.weirlog.v1.ProduceInitialized;
 import io.weirlog.wire.BufferSource;
 import io.weirlog.wire.DataPlane;
+import io.weirlog.wire.ImportWindow;
 import io.weirlog.wire.Payload;
 import io.weirlog.wire.Problems;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Several batches are in flight at once. After a lost connection or a leader change, unacknowledged batches are
 /// resent, and brokers detect the duplicates. Not thread-safe.
 public final class PartitionImport implements AutoCloseable {
-    private static final int UNDER_WAY_MAX = 64;
-    private static final long UNDER_WAY_BYTES_MAX = 8 * 1024 * 1024;
+    private static final int IN_FLIGHT_MAX = 64;
+    private static final long IN_FLIGHT_BYTES_MAX = 8 * 1024 * 1024;
     /// How long to try while no batch is acknowledged. A follower that hangs must have time to leave the in-sync
     /// replicas.
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -46,13 +43,10 @@ public final class PartitionImport implements AutoCloseable {
     private final MetadataCache metadata;
     private final Duration lookupTimeout;
     private final DataPlane dataPlane = new DataPlane(BufferSource.HEAP);
-    private final ArrayDeque<Travelling> underWay = new ArrayDeque<>();
-    private long underWayBytes;
+    private final ImportWindow window;
     /// The topic id from the first lookup, which guards against a topic recreated under the same name.
     private ByteString topicId = ByteString.EMPTY;
 
-    private long position;
-    private long lastNumber;
     private @Nullable ImportStream stream;
     private boolean open;
     private int batchBytesMax;
@@ -61,22 +55,10 @@ public final class PartitionImport implements AutoCloseable {
     /// The time of the last acknowledgement, or of the first send after an idle period.
     private long progressNanos = System.nanoTime();
 
-    /// A batch that is not known to be in the log.
-    private static final class Travelling {
-        private final long number;
-        private final ByteBuffer bytes;
-        private Optional<AppendResult> answer = Optional.empty();
-
-        Travelling(long number, ByteBuffer bytes) {
-            this.number = number;
-            this.bytes = bytes;
-        }
-    }
-
     /// @param position where the partition's log ends
     PartitionImport(PartitionRef partition, long position, UnaryCalls calls, MetadataCache metadata) {
         this.partition = partition;
-        this.position = Checks.atLeast("position", position, 0);
+        this.window = new ImportWindow(Checks.atLeast("position", position, 0), IN_FLIGHT_MAX, IN_FLIGHT_BYTES_MAX);
         this.calls = calls;
         this.metadata = metadata;
         this.lookupTimeout = calls.connections().config().requestTimeout();
@@ -84,7 +66,7 @@ public final class PartitionImport implements AutoCloseable {
 
     /// Where the next batch has to begin.
     public long position() {
-        return position;
+        return window.position();
     }
 
     /// Sends a batch, blocking while too much data is in flight. Only the next [#flush] guarantees that it is stored.
@@ -95,23 +77,19 @@ public final class PartitionImport implements AutoCloseable {
     /// @throws WeirlogException if a broker rejects a batch permanently, or acknowledges none for two minutes
     public void append(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
-        if (header.baseOffset() != position) {
+        if (header.baseOffset() != position()) {
             throw new IllegalArgumentException(
-                    "a batch begins at " + header.baseOffset() + " where " + partition + " goes on at " + position);
+                    "a batch begins at " + header.baseOffset() + " where " + partition + " goes on at " + position());
         }
-        while (underWay.size() >= UNDER_WAY_MAX
-                || (!underWay.isEmpty() && underWayBytes + batch.remaining() > UNDER_WAY_BYTES_MAX)) {
+        while (!window.hasRoom(batch.remaining())) {
             step(LOOK_NANOS);
         }
-        if (underWay.isEmpty()) {
+        if (window.isEmpty()) {
             progressNanos = System.nanoTime();
         }
-        var travelling = new Travelling(++lastNumber, batch.duplicate());
-        underWay.add(travelling);
-        underWayBytes += batch.remaining();
-        position = header.nextOffset();
+        var added = window.add(batch);
         if (open) {
-            send(travelling);
+            send(added);
         } else {
             step(0);
         }
@@ -121,7 +99,7 @@ public final class PartitionImport implements AutoCloseable {
     ///
     /// @throws WeirlogException as [#append]
     public void flush() {
-        while (!underWay.isEmpty()) {
+        while (!window.isEmpty()) {
             step(LOOK_NANOS);
         }
     }
@@ -209,86 +187,56 @@ public final class PartitionImport implements AutoCloseable {
     private void opened(ProduceInitialized initialized) {
         open = true;
         batchBytesMax = initialized.getMaxRequestBytes() - REQUEST_OVERHEAD_BYTES;
-        underWay.forEach(this::send);
+        window.restart().forEach(this::send);
     }
 
-    private void send(Travelling batch) {
+    private void send(ImportWindow.InFlightBatch batch) {
         var current = stream;
         if (current == null) {
             return;
         }
-        var bytes = batch.bytes.remaining();
-        var offset = RecordBatch.of(batch.bytes).baseOffset();
+        var bytes = batch.bytes().remaining();
         if (bytes > batchBytesMax) {
             throw WeirlogException.of(Problems.problem(
                     Status.Code.INVALID_ARGUMENT,
                     ErrorReason.ERROR_REASON_BATCH_TOO_LARGE,
-                    "the batch at offset " + offset + " of " + partition + " has " + bytes + " bytes, and "
+                    "the batch at offset " + batch.baseOffset() + " of " + partition + " has " + bytes + " bytes, and "
                             + current.address() + " takes at most " + batchBytesMax
                             + " in one request: raise max.request.bytes there",
                     Map.of("size_bytes", Integer.toString(bytes), "max_bytes", Integer.toString(batchBytesMax))));
         }
         current.send(
-                ProduceAppend.newBuilder()
-                        .setCorrelationId(batch.number)
+                batch.request()
                         .setTopic(partition.topic())
                         .setTopicId(topicId)
                         .setPartition(partition.partition())
-                        .setImported(true)
-                        .setExpectedBaseOffset(offset)
                         .build(),
-                Payload.of(batch.bytes.duplicate()));
+                Payload.of(batch.bytes().duplicate()));
     }
 
-    /// Removes acknowledged batches from the head of the queue. Only a failure at the head is handled, because one
-    /// rejected batch causes all later ones to be rejected.
     private void answered(AppendResult result) throws InterruptedException {
-        for (var batch : underWay) {
-            if (batch.number == result.getCorrelationId()) {
-                batch.answer = Optional.of(result);
-            }
-        }
-        for (var first = underWay.peek(); first != null && first.answer.isPresent(); first = underWay.peek()) {
-            var answer = first.answer.get();
-            if (answer.hasFailure()) {
-                refused(answer, RecordBatch.of(first.bytes).baseOffset());
-                return;
-            }
-            underWay.remove();
-            underWayBytes -= first.bytes.remaining();
+        long before = window.acknowledgedEnd();
+        var failure = window.answered(result);
+        long end = window.acknowledgedEnd();
+        if (end != before) {
             attempts = 0;
             progressNanos = System.nanoTime();
         }
-    }
-
-    private void refused(AppendResult answer, long offset) throws InterruptedException {
-        var problem = answer.getFailure().getProblem();
-        // An unknown outcome is safe to retry, because the broker detects duplicates.
-        if (answer.getFailure().getOutcome() != AppendOutcome.APPEND_OUTCOME_UNKNOWN
-                && !isMissingPredecessor(problem)
-                && !RetryPolicy.DEFAULT.isRetriable(problem)) {
-            throw WeirlogException.of(problem.toBuilder()
-                    .setMessage("the batch at offset " + offset + " of " + partition + ": " + problem.getMessage())
-                    .build());
+        if (failure.isPresent()) {
+            var problem = failure.get().problem();
+            if (!failure.get().needsResend() && !RetryPolicy.DEFAULT.isRetriable(problem)) {
+                throw WeirlogException.of(problem.toBuilder()
+                        .setMessage("the batch at offset " + end + " of " + partition + ": " + problem.getMessage())
+                        .build());
+            }
+            again(problem);
         }
-        again(problem);
-    }
-
-    /// Returns whether a batch was rejected because an earlier one is missing, so that the log ends before its offset.
-    private static boolean isMissingPredecessor(Problem problem) {
-        var expected = problem.getMetadataOrDefault("expected", "");
-        var logEnd = problem.getMetadataOrDefault("log_end_offset", "");
-        return problem.getReason() == ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET
-                && !expected.isEmpty()
-                && !logEnd.isEmpty()
-                && Long.parseLong(logEnd) < Long.parseLong(expected);
     }
 
     /// Closes the stream and backs off. The next stream resends all unacknowledged batches.
     private void again(Problem problem) throws InterruptedException {
         leave("retrying");
         attempts++;
-        underWay.forEach(batch -> batch.answer = Optional.empty());
         if (System.nanoTime() - progressNanos >= PATIENCE.toNanos()) {
             throw WeirlogException.of(problem);
         }

@@ -18,20 +18,14 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.AppendOutcome;
-import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DeleteRecordsRequest;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListOffsetsRequest;
-import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.StartPosition;
+import io.weirlog.wire.ImportWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -50,16 +44,8 @@ final class CompactedImport {
     private final Offset startOffset;
     private final Offset endOffset;
 
-    private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
-
-    /// Refusals may overtake earlier results, and only the first in the log's order names the cause.
-    private final Map<Long, AppendResult> results = new HashMap<>();
-
-    private long inFlightBytes;
-    private long sentEnd;
-    private long acknowledgedEnd;
-
-    private record Sent(long end, int bytes) {}
+    /// Each attempt begins with an empty window, because it reads the unacknowledged batches from the store again.
+    private ImportWindow window = windowAt(0);
 
     CompactedImport(ClusterCalls calls, TopicImage topic, int partition, Offset startOffset, Offset endOffset) {
         this.calls = calls;
@@ -75,8 +61,8 @@ final class CompactedImport {
             List<ArchivedObject> objects,
             Predicate<ObjectFooter.Block> isLost,
             LongConsumer progress) {
-        acknowledgedEnd = logEnd();
-        calls.retry(() -> copy(store, objects, isLost, progress), () -> acknowledgedEnd);
+        window = windowAt(logEnd());
+        calls.retry(() -> copy(store, objects, isLost, progress), () -> window.acknowledgedEnd());
         if (startOffset.value() > 0
                 && TopicConfigs.effective(topic.configs())
                         .list(TopicConfigs.CLEANUP_POLICY)
@@ -116,16 +102,13 @@ final class CompactedImport {
             Predicate<ObjectFooter.Block> isLost,
             LongConsumer progress)
             throws IOException {
-        inFlight.clear();
-        results.clear();
-        inFlightBytes = 0;
-        sentEnd = acknowledgedEnd;
+        window = windowAt(window.acknowledgedEnd());
         try (var stream = new AppendStream(calls.services())) {
             ArchivedBatches.read(
                     store,
                     partition,
                     objects,
-                    new Offset(Math.max(sentEnd, startOffset.value())),
+                    new Offset(Math.max(window.position(), startOffset.value())),
                     new ArchivedBatches.Visitor() {
                         @Override
                         public boolean skips(ObjectFooter.Block block) {
@@ -134,7 +117,7 @@ final class CompactedImport {
 
                         @Override
                         public void visit(int number, RecordBatch batch, long start) throws MalformedBatchException {
-                            if (batch.baseOffset() < sentEnd) {
+                            if (batch.baseOffset() < window.position()) {
                                 throw RestoreProblems.refused(
                                         "the backup has changed since the restore began: delete the topic and restore it again");
                             }
@@ -144,11 +127,11 @@ final class CompactedImport {
                         }
                     });
             fillGap(stream, endOffset.value());
-            while (!inFlight.isEmpty()) {
-                awaitFirst(stream);
+            while (!window.isEmpty()) {
+                awaitResult(stream);
             }
         }
-        return acknowledgedEnd;
+        return window.acknowledgedEnd();
     }
 
     /// Removes the producer, the delete horizon, and the records before `start`. Tombstones get a new horizon later.
@@ -175,47 +158,33 @@ final class CompactedImport {
     }
 
     private void fillGap(AppendStream stream, long end) {
-        while (sentEnd < end) {
-            send(stream, EmptyBatch.of(sentEnd, Math.min(end, sentEnd + EmptyBatch.OFFSETS_MAX), new LeaderEpoch(0)));
+        for (long from = window.position(); from < end; from = window.position()) {
+            send(stream, EmptyBatch.of(from, Math.min(end, from + EmptyBatch.OFFSETS_MAX), new LeaderEpoch(0)));
         }
     }
 
     private void send(AppendStream stream, ByteBuffer batch) {
         calls.checkCancelled();
-        while (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
-            awaitFirst(stream);
+        while (!window.hasRoom(batch.remaining())) {
+            awaitResult(stream);
         }
-        var sent = new Sent(RecordBatch.of(batch).nextOffset(), batch.remaining());
-        stream.send(ProduceAppend.newBuilder()
-                .setCorrelationId(sent.end)
+        // The window gets the copy, because a slice would keep its whole block in memory.
+        var bytes = ByteString.copyFrom(batch);
+        stream.send(window.add(bytes.asReadOnlyByteBuffer())
+                .request()
                 .setTopic(topic.name())
                 .setTopicId(Uuids.bytes(topic.id()))
                 .setPartition(partition)
-                .setImported(true)
-                .setExpectedBaseOffset(sentEnd)
-                .setBatch(ByteString.copyFrom(batch))
+                .setBatch(bytes)
                 .build());
-        inFlight.add(sent);
-        inFlightBytes += sent.bytes;
-        sentEnd = sent.end;
     }
 
-    private void awaitFirst(AppendStream stream) {
-        var first = inFlight.remove();
-        var result = results.remove(first.end);
-        while (result == null) {
-            var next = stream.nextResult();
-            results.put(next.getCorrelationId(), next);
-            result = results.remove(first.end);
-        }
-        if (result.hasFailure()) {
-            var problem = result.getFailure().getProblem();
-            // After an election a batch may reach the leader before its predecessor.
-            boolean repeatable = result.getFailure().getOutcome() == AppendOutcome.APPEND_OUTCOME_UNKNOWN
-                    || problem.getReason() == ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET;
-            throw new ProblemException(repeatable ? ServerProblems.retryable(problem) : problem);
-        }
-        inFlightBytes -= first.bytes;
-        acknowledgedEnd = first.end;
+    private void awaitResult(AppendStream stream) {
+        ProblemException.throwIfPresent(window.answered(stream.nextResult())
+                .map(failed -> failed.needsResend() ? ServerProblems.retryable(failed.problem()) : failed.problem()));
+    }
+
+    private static ImportWindow windowAt(long position) {
+        return new ImportWindow(position, IN_FLIGHT_MAX, IN_FLIGHT_BYTES_MAX);
     }
 }
