@@ -101,6 +101,10 @@ public class LeaderPartition {
         return atMost.isBefore(log.start()) ? log.start() : atMost;
     }
 
+    public PartitionMetadata metadata() {
+        return inSync.metadata();
+    }
+
     public LeaderEpoch epoch() {
         return inSync.metadata().leaderEpoch();
     }

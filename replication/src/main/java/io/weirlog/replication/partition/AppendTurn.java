@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Collects a partition's appends during a turn and passes them to the leader role together. It also signals when no
+/// Collects a partition's appends during a turn and passes them to [LeaderAppends] together. It also signals when no
 /// append is pending.
 ///
 /// Only the owner thread may call it.
@@ -46,7 +46,7 @@ final class AppendTurn {
         collected.clear();
         roles.leader()
                 .ifPresentOrElse(
-                        leader -> leader.append(commands),
+                        leader -> leader.appends().append(commands),
                         () -> commands.forEach(command -> command.refuse(refusal())));
         signalIfQuiet();
     }

@@ -16,7 +16,6 @@ import io.weirlog.replication.append.PendingAppends;
 import io.weirlog.replication.append.PendingAppends.Pending;
 import io.weirlog.replication.append.SearchQueue;
 import io.weirlog.replication.core.LeaderPartition;
-import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.link.FreshBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /// Writes the appends of a partition that this broker leads, and answers each once its acks are satisfied. Only the
 /// owner thread may call it.
@@ -53,29 +53,29 @@ final class LeaderAppends {
     private Offset latestBase = Offset.ZERO;
 
     /// @param leader only queried here; the role sends it all events
-    /// @param transactions admits transactional batches and markers
+    /// @param owner runs a task on the owner thread, unless the role has ended
     /// @param appended runs after each write, while [#fresh] still returns the written batches
     LeaderAppends(
             RoleContext host,
             HostServices services,
             PartitionLog log,
             LeaderPartition leader,
-            LeaderTransactions transactions,
+            Executor owner,
             Runnable appended) {
         this.host = host;
         this.services = services;
         this.log = log;
         this.leader = leader;
-        this.transactions = transactions;
+        this.transactions = new LeaderTransactions(services.clock(), owner, this::append);
         this.appended = appended;
         this.durability = log.config().durability();
         this.searches = new SearchQueue(services.clock()::nanoTime, this::answerRepeated);
     }
 
     /// Refuses the appends that fail a check, and writes the others in order with one log append.
-    void append(List<AppendCommand> collected, PartitionMetadata metadata) {
+    void append(List<AppendCommand> collected) {
         var nowNanos = services.clock().nanoTime();
-        var plan = admit(collected, metadata, nowNanos);
+        var plan = admit(collected, nowNanos);
         var isWritten = false;
         try {
             isWritten = plan.accepted().isEmpty() || write(plan.accepted(), nowNanos);
@@ -101,12 +101,12 @@ final class LeaderAppends {
         }
     }
 
-    private AppendPlan admit(List<AppendCommand> collected, PartitionMetadata metadata, long nowNanos) {
+    private AppendPlan admit(List<AppendCommand> collected, long nowNanos) {
         var plan = new AppendPlan(collected.size(), log.config().importing());
         var admission = log.admission();
         var full = awaitingLocal.isFull() || awaitingHighWatermark.isFull();
         for (var command : collected) {
-            var obstacle = obstacle(command, metadata, nowNanos, full);
+            var obstacle = obstacle(command, nowNanos, full);
             var transaction = command.transaction();
             if (command.imported()) {
                 plan.admitImported(command, admission, log, obstacle);
@@ -119,8 +119,7 @@ final class LeaderAppends {
         return plan;
     }
 
-    private Optional<AppendRefusal> obstacle(
-            AppendCommand command, PartitionMetadata metadata, long nowNanos, boolean full) {
+    private Optional<AppendRefusal> obstacle(AppendCommand command, long nowNanos, boolean full) {
         if (command.deadlineNanos() - nowNanos <= 0) {
             return Optional.of(new AppendRefusal.TimedOut());
         }
@@ -139,6 +138,7 @@ final class LeaderAppends {
         if (full) {
             return Optional.of(new AppendRefusal.Overloaded("appends waiting for an acknowledgement"));
         }
+        var metadata = leader.metadata();
         return command.acks() == Acks.ALL && !leader.hasEnoughInSync()
                 ? Optional.of(
                         new AppendRefusal.NotEnoughReplicas(metadata.inSync().size(), metadata.inSyncMin()))

@@ -4,9 +4,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
-import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
-import io.weirlog.replication.append.LeaderTransactions;
 import io.weirlog.replication.core.DeletionDecision;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.IsrProposal;
@@ -59,10 +57,13 @@ final class LeaderRole implements PartitionRole {
         this.time = new RunningTime(nowMillis);
         this.leader = new LeaderPartition(
                 options, assignment.metadata(), LogOutline.of(openLog), published.highWatermark(), nowMillis);
-        var transactions =
-                new LeaderTransactions(services.clock(), task -> host.whileIn(this, task, () -> {}), this::append);
         this.appends = new LeaderAppends(
-                host, services, openLog, leader, transactions, () -> step(new LeaderEvent.Appended()));
+                host,
+                services,
+                openLog,
+                leader,
+                task -> host.whileIn(this, task, () -> {}),
+                () -> step(new LeaderEvent.Appended()));
     }
 
     /// See [LeaderPartition#continueFrom].
@@ -91,8 +92,8 @@ final class LeaderRole implements PartitionRole {
 
     // Appends.
 
-    void append(List<AppendCommand> collected) {
-        appends.append(collected, assignment.metadata());
+    LeaderAppends appends() {
+        return appends;
     }
 
     boolean hasWaiters() {

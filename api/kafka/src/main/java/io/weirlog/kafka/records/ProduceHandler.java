@@ -264,7 +264,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         }
         context.frame().retain();
         var payload = ReceivedPayload.of(batch, context.frame()::release);
-        appends.append(
+        appends.admitAndAppend(
                 new BatchAppend(
                         id,
                         payload,

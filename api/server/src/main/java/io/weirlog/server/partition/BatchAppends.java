@@ -1,6 +1,7 @@
 package io.weirlog.server.partition;
 
 import com.google.common.math.IntMath;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.log.BatchCheckResult;
 import io.weirlog.log.BatchLimits;
 import io.weirlog.log.LogConfig;
@@ -11,9 +12,11 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopics;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.partition.BatchChecks.Shortage;
@@ -41,7 +44,12 @@ public final class BatchAppends {
     private final TopicSettings settings;
     private final RequestMemory memory;
     private final BatchChecks checks;
-    private final LocalAppends local;
+    private final ReplicaManager partitions;
+    private final AppendOutcomes results;
+    private final DiskReserve disk;
+    private final RequestMonitor monitor;
+    private final OpenTransactions transactions;
+    private final boolean exclusiveTransactions;
     private final RefusedAppends refused;
     private final StorageQuotas quotas;
     private final Authorizer authorizer;
@@ -68,7 +76,12 @@ public final class BatchAppends {
         this.settings = settings;
         this.memory = dependencies.memory();
         this.checks = new BatchChecks(memory);
-        this.local = new LocalAppends(metadata, partitions, dependencies, transactions);
+        this.partitions = partitions;
+        this.results = new AppendOutcomes(metadata, partitions, dependencies.refused());
+        this.disk = dependencies.disk();
+        this.monitor = dependencies.monitor();
+        this.transactions = transactions;
+        this.exclusiveTransactions = dependencies.authorizer().enforces();
         this.refused = dependencies.refused();
         this.quotas = dependencies.quotas();
         this.authorizer = dependencies.authorizer();
@@ -82,7 +95,7 @@ public final class BatchAppends {
     /// decompress a typical batch.
     ///
     /// @param outcomes called exactly once, on any thread, possibly before this returns; it must not block
-    public void append(BatchAppend append, Consumer<AppendResult> outcomes) {
+    public void admitAndAppend(BatchAppend append, Consumer<AppendResult> outcomes) {
         var foreign = foreignProducer(
                 append.peer(), append.batch(), append.transactionalId().isPresent());
         if (foreign.isPresent()) {
@@ -95,7 +108,7 @@ public final class BatchAppends {
         switch (checkOrRelease(append, Shortage.EXCEED)) {
             case Admission.Refused(var refusal) -> outcomes.accept(new AppendResult.NotAppended(refusal));
             case Admission.Admitted(var batch) ->
-                local.append(batch, append.batch(), outcome -> {
+                append(batch, append.batch(), outcome -> {
                     batch.memory().release();
                     outcomes.accept(outcome);
                 });
@@ -219,9 +232,46 @@ public final class BatchAppends {
         };
     }
 
-    /// Returns the appender for checked batches whose partitions this broker leads.
-    public LocalAppends local() {
-        return local;
+    /// Appends an admitted batch, or refuses it if this broker does not lead its partition.
+    ///
+    /// @param bytes the append's payload, or another reference to it; closed as soon as it is no longer needed
+    public void append(CheckedBatch batch, ReceivedPayload bytes, Consumer<AppendResult> outcomes) {
+        var append = batch.append();
+        var id = append.id();
+        if (disk.anyIsFull() && isOnFullDisk(id)) {
+            bytes.close();
+            var full = new AppendResult.NotAppended(new AppendRefusal.DiskFull(disk.reserveBytes()));
+            refused.note(id, full);
+            outcomes.accept(full);
+            return;
+        }
+        long length = bytes.length();
+        partitions.append(
+                id,
+                new AppendCommand(
+                        bytes,
+                        batch.offsetCount(),
+                        append.acks(),
+                        append.expectedBaseOffset(),
+                        Optional.empty(),
+                        append.imported(),
+                        append.deadlineNanos(),
+                        monitor.append(batch.topic(), id, append.peer(), result -> {
+                            if (result instanceof AppendResult.Appended) {
+                                partitions.traffic().written(id, batch.offsetCount(), length);
+                            }
+                            results.deliver(id, result, outcomes);
+                        }),
+                        TransactionGate.of(append, transactions, exclusiveTransactions),
+                        append.startsAnywhere(),
+                        // Only the partition can recognise a repeated batch, which needs no room.
+                        quotas.refusal(batch)));
+    }
+
+    private boolean isOnFullDisk(TopicPartition id) {
+        // If this broker is not the leader, the append is refused for that reason instead.
+        return partitions.view(id).orElse(null) instanceof PartitionView.Leading view
+                && disk.isFull(view.log().directory());
     }
 
     public StorageQuotas quotas() {

@@ -80,7 +80,7 @@ class BatchAppendsTest {
 
     private static AppendResult outcome(BatchAppends appends, BatchAppend append) throws Exception {
         var outcome = new CompletableFuture<AppendResult>();
-        appends.append(append, outcome::complete);
+        appends.admitAndAppend(append, outcome::complete);
         return outcome.get(20, TimeUnit.SECONDS);
     }
 

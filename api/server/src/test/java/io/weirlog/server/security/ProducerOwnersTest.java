@@ -81,7 +81,7 @@ class ProducerOwnersTest {
         batch.producer(ProducerOwners.ofClient(7, ANN), (short) 0, 0);
         batch.append(1, null, new byte[1], List.of());
         var outcome = new CompletableFuture<AppendResult>();
-        appends.append(
+        appends.admitAndAppend(
                 new BatchAppend(
                         LedPartition.ID,
                         ReceivedPayload.of(batch.build(), () -> {}),

@@ -1,15 +1,15 @@
 package io.weirlog.server.grpc.produce;
 
+import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.CheckedBatch;
-import io.weirlog.server.partition.LocalAppends;
 import java.util.function.Consumer;
 
 /// Takes appends to the leaders of their partitions.
 interface AppendRoute extends AutoCloseable {
     /// Returns the route into this broker's own partitions, which forwards nothing.
-    static AppendRoute of(LocalAppends local) {
+    static AppendRoute of(BatchAppends appends) {
         return (batch, _, answers) ->
-                local.append(batch, batch.append().batch(), outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
+                appends.append(batch, batch.append().batch(), outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
     }
 
     /// Appends the batch and takes ownership of it.

@@ -5,8 +5,8 @@ import io.grpc.MethodDescriptor;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.execution.ReplicationClock;
+import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.server.partition.CheckedBatch;
-import io.weirlog.server.partition.LocalAppends;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 /// other leader. An [AppendLane] for each partition keeps their order. A writer is a Produce stream, or all single
 /// Append calls together.
 final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
-    private final LocalAppends local;
+    private final BatchAppends appends;
     private final AppendRoute direct;
     private final Dependencies dependencies;
     private final RelayedRpc rpc;
@@ -48,9 +48,10 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
 
     /// @param rpc the RPC under which forwarded appends are counted
     /// @param clientId the writer's client id
-    ProduceForwarder(LocalAppends local, Dependencies dependencies, RelayedRpc rpc, String clientId, Context context) {
-        this.local = local;
-        this.direct = AppendRoute.of(local);
+    ProduceForwarder(
+            BatchAppends appends, Dependencies dependencies, RelayedRpc rpc, String clientId, Context context) {
+        this.appends = appends;
+        this.direct = AppendRoute.of(appends);
         this.dependencies = dependencies;
         this.rpc = rpc;
         this.clientId = clientId;
@@ -104,7 +105,7 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
     public void send(CheckedBatch batch, Optional<BrokerId> to, Consumer<LeaderAnswer> answers) {
         if (to.isEmpty()) {
             var bytes = batch.append().batch().share();
-            local.append(batch, bytes, outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
+            appends.append(batch, bytes, outcome -> answers.accept(new LeaderAnswer.Own(outcome)));
         } else {
             link(to.get()).append(batch, answers);
         }

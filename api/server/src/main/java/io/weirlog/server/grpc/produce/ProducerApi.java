@@ -10,7 +10,6 @@ import io.weirlog.server.NodeFacts;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.partition.BatchAppends;
-import io.weirlog.server.partition.LocalAppends;
 import io.weirlog.server.partition.ProducerIds;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
@@ -41,7 +40,7 @@ public final class ProducerApi implements AutoCloseable {
     private final Appender appender;
     private final Appender own;
     private final ProducerInits inits;
-    private final LocalAppends local;
+    private final BatchAppends appends;
     /// Empty in the service that other brokers call.
     private final Optional<ProduceForwarder.Dependencies> forwarding;
     /// Shared by all Append calls.
@@ -70,11 +69,11 @@ public final class ProducerApi implements AutoCloseable {
         this.own = new Appender(topics, settings, appends, Optional::empty);
         this.monitor = monitor;
         this.methods = methods;
-        this.local = appends.local();
+        this.appends = appends;
         this.forwarding = relay.map(
                 way -> new ProduceForwarder.Dependencies(way, topics, ReplicationClock.SYSTEM, methods.produce()));
-        this.singles =
-                forwarding.map(shared -> new ProduceForwarder(local, shared, RelayedRpc.APPEND, "relay", Context.ROOT));
+        this.singles = forwarding.map(
+                shared -> new ProduceForwarder(appends, shared, RelayedRpc.APPEND, "relay", Context.ROOT));
         this.inits = new ProducerInits(producerIds);
     }
 
@@ -97,12 +96,12 @@ public final class ProducerApi implements AutoCloseable {
     /// Must run in the stream's gRPC context, so that the route's links end with the call.
     private AppendRoute streamRoute(String clientId) {
         return forwarding.isPresent()
-                ? new ProduceForwarder(local, forwarding.get(), RelayedRpc.PRODUCE, clientId, Context.current())
-                : AppendRoute.of(local);
+                ? new ProduceForwarder(appends, forwarding.get(), RelayedRpc.PRODUCE, clientId, Context.current())
+                : AppendRoute.of(appends);
     }
 
     private AppendRoute callRoute() {
-        return singles.isPresent() ? singles.get().ofCall() : AppendRoute.of(local);
+        return singles.isPresent() ? singles.get().ofCall() : AppendRoute.of(appends);
     }
 
     /// For callers in this process.
