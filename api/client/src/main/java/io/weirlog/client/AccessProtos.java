@@ -7,7 +7,6 @@ import io.weirlog.v1.ExplainAccessResponse;
 import io.weirlog.v1.SubjectQuota;
 import io.weirlog.v1.TokenSummary;
 import io.weirlog.v1.UserSummary;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -33,12 +32,8 @@ final class AccessProtos {
     }
 
     static TokenListing listing(TokenSummary token) {
-        var expiry = token.getExpireTime();
         return new TokenListing(
-                token.getId(),
-                token.getUser(),
-                Instant.ofEpochSecond(expiry.getSeconds(), expiry.getNanos()),
-                token.getDescription());
+                token.getId(), token.getUser(), FromProto.instant(token.getExpireTime()), token.getDescription());
     }
 
     static AclRule rule(AccessRule rule) {

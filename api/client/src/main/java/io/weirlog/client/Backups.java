@@ -150,9 +150,7 @@ public final class Backups {
                     + ": raise the level with: weirlog cluster upgrade");
         }
         var request = RestoreRequest.newBuilder();
-        settings.time()
-                .ifPresent(time ->
-                        request.getAtBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()));
+        settings.time().ifPresent(time -> request.setAt(ToProto.timestamp(time)));
         return request.putAllConfigs(settings.configs())
                 .setAcceptLoss(settings.acceptLoss())
                 .setSkipReading(settings.skipReading())

@@ -17,8 +17,7 @@ record BatchReceipt(PartitionRef partition, Appended appended) {
     }
 
     Instant appendTime() {
-        var time = appended.getAppendTime();
-        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
+        return FromProto.instant(appended.getAppendTime());
     }
 
     int acknowledgedBy() {

@@ -102,11 +102,8 @@ public final class Controllers {
         Optional<ControllerDescription.Progress> progress = Optional.empty();
         if (controller.hasProgress()) {
             var given = controller.getProgress();
-            var contact = given.getSinceLastContact();
             progress = Optional.of(new ControllerDescription.Progress(
-                    given.getMatchEnd(),
-                    given.getLagEntries(),
-                    Duration.ofSeconds(contact.getSeconds(), contact.getNanos())));
+                    given.getMatchEnd(), given.getLagEntries(), FromProto.duration(given.getSinceLastContact())));
         }
         return new ControllerDescription(
                 new BrokerId(controller.getNodeId()), controller.getAddress(), controller.getJoining(), progress);

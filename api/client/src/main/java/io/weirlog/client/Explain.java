@@ -7,7 +7,6 @@ import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.PartitionSubject;
 import io.weirlog.v1.UserSubject;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -130,11 +129,7 @@ public final class Explain {
         return new Finding(
                 finding.getKind().name().replaceFirst("^FINDING_KIND_", ""),
                 finding.getWhat(),
-                finding.hasSince()
-                        ? Optional.of(Instant.ofEpochSecond(
-                                finding.getSince().getSeconds(),
-                                finding.getSince().getNanos()))
-                        : Optional.empty(),
+                finding.hasSince() ? Optional.of(FromProto.instant(finding.getSince())) : Optional.empty(),
                 finding.getSinceEarlier(),
                 finding.getCause(),
                 finding.getRemedy(),

@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicId;
@@ -12,12 +13,22 @@ import io.weirlog.v1.Leader;
 import io.weirlog.v1.NamedPartition;
 import io.weirlog.v1.Topic;
 import io.weirlog.v1.TopicSummary;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /// Reads answers of brokers into the client's own types.
 final class FromProto {
     private FromProto() {}
+
+    static Instant instant(Timestamp time) {
+        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
+    }
+
+    static Duration duration(com.google.protobuf.Duration duration) {
+        return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());
+    }
 
     static TopicId topicId(ByteString bytes) {
         return TopicId.fromBytes(bytes.toByteArray());

@@ -231,12 +231,8 @@ public final class Groups {
                 offset.hasCommitted() ? OptionalLong.of(offset.getCommitted().getNextOffset()) : OptionalLong.empty(),
                 offset.hasHighWatermark() ? OptionalLong.of(offset.getHighWatermark()) : OptionalLong.empty(),
                 offset.hasLagRecords() ? OptionalLong.of(offset.getLagRecords()) : OptionalLong.empty(),
-                offset.hasLagAge() ? Optional.of(duration(offset.getLagAge())) : Optional.empty(),
+                offset.hasLagAge() ? Optional.of(FromProto.duration(offset.getLagAge())) : Optional.empty(),
                 present(offset.getMemberId()));
-    }
-
-    private static Duration duration(com.google.protobuf.Duration duration) {
-        return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());
     }
 
     private static Optional<String> present(String text) {

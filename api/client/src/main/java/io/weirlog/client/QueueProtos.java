@@ -1,7 +1,6 @@
 package io.weirlog.client;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.v1.DescribeQueueResponse;
@@ -11,7 +10,6 @@ import io.weirlog.v1.QueueSummary;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.TopicRecords;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,26 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class QueueProtos {
     private QueueProtos() {}
 
-    static Duration duration(com.google.protobuf.Duration duration) {
-        return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());
-    }
-
-    static Timestamp timestamp(Instant time) {
-        return Timestamp.newBuilder()
-                .setSeconds(time.getEpochSecond())
-                .setNanos(time.getNano())
-                .build();
-    }
-
     static ConsumerRecord record(io.weirlog.v1.Job job) {
         var record = job.getRecord();
-        var time = record.getTimestamp();
         return new ConsumerRecord(
                 new PartitionRef(job.getTopic(), job.getPartition()),
                 record.getOffset(),
                 record.hasTimestamp()
-                        ? Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
-                                .toEpochMilli()
+                        ? FromProto.instant(record.getTimestamp()).toEpochMilli()
                         : BatchFormat.NO_TIMESTAMP,
                 record.hasKey() ? record.getKey().toByteArray() : null,
                 record.hasValue() ? record.getValue().toByteArray() : null,
@@ -79,7 +64,8 @@ final class QueueProtos {
         var plain = Record.newBuilder();
         bytes(record.key()).ifPresent(plain::setKey);
         bytes(record.value()).ifPresent(plain::setValue);
-        record.timestampMillis().ifPresent(millis -> plain.setTimestamp(timestamp(Instant.ofEpochMilli(millis))));
+        record.timestampMillis()
+                .ifPresent(millis -> plain.setTimestamp(ToProto.timestamp(Instant.ofEpochMilli(millis))));
         for (var header : record.headers()) {
             var one = Header.newBuilder().setKey(header.key());
             bytes(header.value()).ifPresent(one::setValue);
@@ -123,7 +109,7 @@ final class QueueProtos {
                 jobs.getDone(),
                 jobs.getDead(),
                 jobs.getGone(),
-                jobs.hasOldestAge() ? Optional.of(duration(jobs.getOldestAge())) : Optional.empty());
+                jobs.hasOldestAge() ? Optional.of(FromProto.duration(jobs.getOldestAge())) : Optional.empty());
     }
 
     static QueueDescription description(DescribeQueueResponse queue) {
@@ -131,10 +117,10 @@ final class QueueProtos {
         return new QueueDescription(
                 listing(queue.getSummary()),
                 new QueueDescription.Settings(
-                        duration(settings.getLease()),
+                        FromProto.duration(settings.getLease()),
                         settings.getMaxAttempts(),
-                        duration(settings.getBackoff()),
-                        duration(settings.getMaxBackoff()),
+                        FromProto.duration(settings.getBackoff()),
+                        FromProto.duration(settings.getMaxBackoff()),
                         settings.getMaxOpenJobs(),
                         settings.getOrderByKey(),
                         Optional.of(settings.getDeadTopic()).filter(topic -> !topic.isEmpty())),

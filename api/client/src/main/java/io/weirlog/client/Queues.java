@@ -204,7 +204,7 @@ public final class Queues {
 
     /// Like [#put(List)], but the jobs enter their topic no earlier than `due`.
     public void put(List<ProducerRecord> jobs, Instant due) {
-        send(jobs, PutRequest.newBuilder().setDueTime(QueueProtos.timestamp(due)));
+        send(jobs, PutRequest.newBuilder().setDueTime(ToProto.timestamp(due)));
     }
 
     private void send(List<ProducerRecord> jobs, PutRequest.Builder request) {

@@ -1,8 +1,6 @@
 package io.weirlog.client;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.TopicId;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.AlterReassignmentsRequest;
 import io.weirlog.v1.DescribeReplicasRequest;
@@ -22,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Function;
 
 /// Moves partitions to other brokers. The cluster stores and executes each move, so the client may disconnect after
@@ -104,9 +101,8 @@ public final class Reassignments {
             Collection<PartitionRef> partitions, Function<PartitionRef, Optional<List<BrokerId>>> target) {
         var refused = new TreeMap<PartitionRef, WeirlogException>();
         for (var some : parts(partitions)) {
-            var request = AlterReassignmentsRequest.newBuilder()
-                    .setOnlySettled(true)
-                    .setRequestId(ByteString.copyFrom(new TopicId(UUID.randomUUID()).toBytes()));
+            var request =
+                    AlterReassignmentsRequest.newBuilder().setOnlySettled(true).setRequestId(ToProto.newRequestId());
             for (var partition : some) {
                 var move =
                         PartitionMove.newBuilder().setTopic(partition.topic()).setPartition(partition.partition());

@@ -1,9 +1,7 @@
 package io.weirlog.client;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.client.RebalancePlan.Work;
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.TopicId;
 import io.weirlog.v1.AlterRebalanceRequest;
 import io.weirlog.v1.BalanceServiceGrpc;
 import io.weirlog.v1.BalanceSpread;
@@ -14,12 +12,10 @@ import io.weirlog.v1.RebalanceAction;
 import io.weirlog.v1.RebalanceMove;
 import io.weirlog.v1.StartRebalanceRequest;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 
 /// Evens out replicas, leaders, bytes and traffic over the brokers and their disks. The cluster carries a rebalance out
 /// by itself, from feature level 3 on. Every call blocks for at most the client's request timeout and throws a
@@ -53,9 +49,7 @@ public final class Rebalances {
                 moves(plan.getMovesList()),
                 new Work(plan.getMoveCount(), plan.getCopiedBytes()),
                 new Work(plan.getDiskMoveCount(), plan.getDiskCopiedBytes()),
-                Duration.ofSeconds(
-                        plan.getMinDuration().getSeconds(),
-                        plan.getMinDuration().getNanos()),
+                FromProto.duration(plan.getMinDuration()),
                 plan.getSkippedPartitions(),
                 spread(plan.getSpreadBefore()),
                 spread(plan.getSpreadAfter()));
@@ -65,7 +59,7 @@ public final class Rebalances {
     ///
     /// @param removed the brokers to empty; they are cordoned and remain cordoned
     public long start(Collection<BrokerId> removed) {
-        var request = StartRebalanceRequest.newBuilder().setRequestId(requestId());
+        var request = StartRebalanceRequest.newBuilder().setRequestId(ToProto.newRequestId());
         removed.forEach(broker -> request.addRemovedBrokerIds(broker.value()));
         return calls.call(BalanceServiceGrpc.getStartRebalanceMethod(), request.build(), timeout)
                 .getMetadataIndex();
@@ -102,8 +96,7 @@ public final class Rebalances {
                 last.getState(),
                 brokers(last.getRemovedBrokerIdsList()),
                 last.getTrigger(),
-                Instant.ofEpochSecond(
-                        last.getStartTime().getSeconds(), last.getStartTime().getNanos()),
+                FromProto.instant(last.getStartTime()),
                 new Work(last.getMovesDone(), last.getBytesDone()),
                 new Work(last.getMovesLeft(), last.getBytesLeft()),
                 last.hasSlowedBytesPerSecond() ? OptionalLong.of(last.getSlowedBytesPerSecond()) : OptionalLong.empty(),
@@ -112,12 +105,8 @@ public final class Rebalances {
     }
 
     private void alter(RebalanceAction action) {
-        var request = AlterRebalanceRequest.newBuilder().setAction(action).setRequestId(requestId());
+        var request = AlterRebalanceRequest.newBuilder().setAction(action).setRequestId(ToProto.newRequestId());
         calls.call(BalanceServiceGrpc.getAlterRebalanceMethod(), request.build(), timeout);
-    }
-
-    private static ByteString requestId() {
-        return ByteString.copyFrom(new TopicId(UUID.randomUUID()).toBytes());
     }
 
     private static RebalancePlan.Share share(BrokerShare share) {

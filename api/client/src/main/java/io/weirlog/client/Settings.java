@@ -112,6 +112,6 @@ public final class Settings {
     }
 
     private static Optional<Instant> time(boolean present, Timestamp time) {
-        return present ? Optional.of(Instant.ofEpochSecond(time.getSeconds(), time.getNanos())) : Optional.empty();
+        return present ? Optional.of(FromProto.instant(time)) : Optional.empty();
     }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.Timestamp;
 import io.weirlog.common.TopicId;
 import io.weirlog.v1.ElectionKind;
 import io.weirlog.v1.StartPosition;
+import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +26,13 @@ final class ToProto {
         return Duration.newBuilder()
                 .setSeconds(duration.getSeconds())
                 .setNanos(duration.getNano())
+                .build();
+    }
+
+    static Timestamp timestamp(Instant time) {
+        return Timestamp.newBuilder()
+                .setSeconds(time.getEpochSecond())
+                .setNanos(time.getNano())
                 .build();
     }
 
@@ -58,9 +66,7 @@ final class ToProto {
         } else if (start instanceof StartAt.AtOffset at) {
             proto.setOffset(at.offset());
         } else if (start instanceof StartAt.AtTimestamp at) {
-            var time = at.timestamp();
-            proto.setTimestamp(
-                    Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()));
+            proto.setTimestamp(timestamp(at.timestamp()));
         }
         return proto.build();
     }

@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import com.google.protobuf.Timestamp;
 import io.grpc.Status;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
@@ -13,7 +12,6 @@ import io.weirlog.v1.ListTransactionsRequest;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.TransactionSummary;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -138,21 +136,23 @@ public final class Transactions {
                 state(one.getState()),
                 one.getProducerId(),
                 one.getProducerEpoch(),
-                one.hasBeginTime() ? Optional.of(instant(one.getBeginTime())) : Optional.empty(),
+                one.hasBeginTime() ? Optional.of(FromProto.instant(one.getBeginTime())) : Optional.empty(),
                 FromProto.leader(one.getCoordinator()));
     }
 
     private static TransactionDescription description(DescribeTransactionResponse response) {
         return new TransactionDescription(
                 listing(response.getSummary()),
-                duration(response.getTimeout()),
+                FromProto.duration(response.getTimeout()),
                 response.getPartitionsList().stream()
                         .flatMap(topic -> topic.getPartitionsList().stream()
                                 .map(partition -> new PartitionRef(topic.getTopic(), partition)))
                         .toList(),
-                response.hasAbortedWithin() ? Optional.of(duration(response.getAbortedWithin())) : Optional.empty(),
+                response.hasAbortedWithin()
+                        ? Optional.of(FromProto.duration(response.getAbortedWithin()))
+                        : Optional.empty(),
                 ender(response.getLastEndedBy()),
-                instant(response.getUsedTime()));
+                FromProto.instant(response.getUsedTime()));
     }
 
     private static TransactionState state(io.weirlog.v1.TransactionState state) {
@@ -176,13 +176,5 @@ public final class Transactions {
             case TRANSACTION_ENDER_OPERATOR -> Optional.of(TransactionEnder.OPERATOR);
             case UNRECOGNIZED -> Optional.of(TransactionEnder.UNKNOWN);
         };
-    }
-
-    private static Instant instant(Timestamp time) {
-        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
-    }
-
-    private static Duration duration(com.google.protobuf.Duration duration) {
-        return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());
     }
 }

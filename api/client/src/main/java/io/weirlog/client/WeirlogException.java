@@ -169,8 +169,7 @@ public class WeirlogException extends RuntimeException {
         if (!problem.hasRetryDelay()) {
             return Optional.empty();
         }
-        var delay = problem.getRetryDelay();
-        return Optional.of(Duration.ofSeconds(delay.getSeconds(), delay.getNanos()));
+        return Optional.of(FromProto.duration(problem.getRetryDelay()));
     }
 
     final Problem problem() {

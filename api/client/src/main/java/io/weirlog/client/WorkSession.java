@@ -263,7 +263,7 @@ final class WorkSession {
         private void initialized(WorkInitialized initial) {
             connections.reached(address);
             var heartbeatNanos =
-                    QueueProtos.duration(initial.getHeartbeatInterval()).toNanos();
+                    FromProto.duration(initial.getHeartbeatInterval()).toNanos();
             silenceNanosMax = Math.max(SILENCE_NANOS_MIN, SILENT_HEARTBEATS_MAX * heartbeatNanos);
             if (mayRedirect && initial.getCoordinator().getBrokerId() != initial.getBrokerId()) {
                 redirect =
