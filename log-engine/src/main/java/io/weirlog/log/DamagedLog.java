@@ -34,11 +34,7 @@ public final class DamagedLog implements AutoCloseable {
     }
 
     /// Empty if the log lacks its epochs or its first segment: it is then unknown which batches belong to it.
-    public static Optional<DamagedLog> open(
-            Storage storage, Path directory, PartitionIdentity identity, LogConfig config) throws IOException {
-        return open(storage, directory, identity, config, Offset.ZERO);
-    }
-
+    ///
     /// @param writtenEnd the log had all batches before it; see [LogOpenFailure.CorruptMiddle#syncedEnd]
     public static Optional<DamagedLog> open(
             Storage storage, Path directory, PartitionIdentity identity, LogConfig config, Offset writtenEnd)

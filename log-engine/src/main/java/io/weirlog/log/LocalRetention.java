@@ -15,10 +15,6 @@ public record LocalRetention(OptionalLong millis, OptionalLong bytes, boolean su
     private static final int SEGMENTS_KEPT = 4;
     private static final int SEGMENTS_BEFORE_GROWTH = 128;
 
-    public LocalRetention(OptionalLong millis, OptionalLong bytes) {
-        this(millis, bytes, false);
-    }
-
     boolean hasLimitsOf(LocalRetention other) {
         return millis.equals(other.millis) && bytes.equals(other.bytes);
     }

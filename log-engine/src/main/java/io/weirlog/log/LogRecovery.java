@@ -231,7 +231,7 @@ final class LogRecovery {
 
     private Recovered empty(LogView view) {
         opened.add(view.active());
-        return new Recovered(view, producers(new ProducerTable()), 0, false, report(true, 0, 0, "", 0));
+        return new Recovered(view, producers(new ProducerTable()), 0, false, report(true, 0, 0, ""));
     }
 
     /// Opens the log without a scan. Returns empty if the log does not match the clean-shutdown marker. Opens only the
@@ -258,7 +258,7 @@ final class LogRecovery {
         var table = LogProducers.tableAt(snapshots, parts, bases.getFirst(), marked.offset());
         new TransactionIndexRepair(context, snapshots, checksums).mend(parts, transactionIndexes);
         checksums.storeIfThereIsRoom(view);
-        return Optional.of(new Recovered(view, producers(table), marked.offset(), true, report(true, 0, 0, "", 0)));
+        return Optional.of(new Recovered(view, producers(table), marked.offset(), true, report(true, 0, 0, "")));
     }
 
     /// Returns a lower bound of the durable end. If the synced-offset file is damaged, all segments but the last count
@@ -323,12 +323,7 @@ final class LogRecovery {
                 producers(table),
                 syncedEnd,
                 storage.exists(context.file(LogFileNames.CLEAN_SHUTDOWN)),
-                report(
-                        false,
-                        scanned.scannedBytes(),
-                        scanned.cutBytes(),
-                        scanned.cutReason(),
-                        scanned.segments().size()));
+                report(false, scanned.scannedBytes(), scanned.cutBytes(), scanned.cutReason()));
     }
 
     /// Returns the producer state at the start of the scan. Later snapshots are deleted, because the log may have lost
@@ -379,8 +374,7 @@ final class LogRecovery {
         return LogView.of(segments.toArray(new Segment[0]), endOffset, activeBytes, epochs);
     }
 
-    private RecoveryReport report(
-            boolean clean, long scannedBytes, long cutBytes, String cutReason, int rebuiltIndexes) {
-        return new RecoveryReport(clean, scannedBytes, cutBytes, cutReason, rebuiltIndexes, List.copyOf(foreignFiles));
+    private RecoveryReport report(boolean clean, long scannedBytes, long cutBytes, String cutReason) {
+        return new RecoveryReport(clean, scannedBytes, cutBytes, cutReason, List.copyOf(foreignFiles));
     }
 }

@@ -8,12 +8,6 @@ import java.util.List;
 /// @param scannedBytes how much was read and checked against its CRCs
 /// @param cutBytes the size of the truncated torn tail, which never includes synced bytes
 /// @param cutReason why the tail was truncated; empty if it was not
-/// @param rebuiltIndexes how many segments got new indexes
 /// @param foreignFiles names in the directory that are not of this log and were left alone
 public record RecoveryReport(
-        boolean clean,
-        long scannedBytes,
-        long cutBytes,
-        String cutReason,
-        int rebuiltIndexes,
-        List<String> foreignFiles) {}
+        boolean clean, long scannedBytes, long cutBytes, String cutReason, List<String> foreignFiles) {}

@@ -87,7 +87,7 @@ class DeletedDamageTest {
         damageMarker(disk);
 
         try (var source = withTransaction(FaultyStorage.ofOneThread(2));
-                var closed = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG)
+                var closed = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, Offset.ZERO)
                         .orElseThrow()) {
             source.deleteRecordsBefore(new Offset(4));
             closed.deleteRecordsBefore(new Offset(2));

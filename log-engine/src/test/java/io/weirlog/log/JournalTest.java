@@ -208,7 +208,9 @@ class JournalTest {
         assertThrows(
                 IOException.class,
                 () -> PartitionLog.open(disk, log.directory(), TestLogs.IDENTITY, CONFIG, DelayedTasks.AT_ONCE, hints));
-        assertThrows(IOException.class, () -> DamagedLog.open(disk, log.directory(), TestLogs.IDENTITY, CONFIG));
+        assertThrows(
+                IOException.class,
+                () -> DamagedLog.open(disk, log.directory(), TestLogs.IDENTITY, CONFIG, Offset.ZERO));
         journal.close();
 
         JournalReplay.run(disk, FOLDER, true); // The page cache still shows the bytes that were never written.

@@ -76,7 +76,7 @@ class KnownDamageTest {
     }
 
     private DamagedLog openDamaged() throws IOException {
-        return DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG)
+        return DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, Offset.ZERO)
                 .orElseThrow();
     }
 

@@ -262,7 +262,7 @@ class LogRepairTest {
         }
         CleanShutdownMarker.delete(disk, CrashRun.DIRECTORY);
 
-        try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG)
+        try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, Offset.ZERO)
                 .orElseThrow()) {
             finish(damaged.repair().verify(EVERYTHING));
 
@@ -281,7 +281,7 @@ class LogRepairTest {
         flip(disk, 3, BatchFormat.CRC_AT, 0);
         var compacted = LogConfig.builder().compacted(true).build();
 
-        try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted)
+        try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, Offset.ZERO)
                 .orElseThrow()) {
             finish(damaged.repair().verify(EVERYTHING));
             try (var segment =
@@ -310,7 +310,7 @@ class LogRepairTest {
         }
 
         try (var source = written(sound);
-                var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG)
+                var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, Offset.ZERO)
                         .orElseThrow()) {
             finish(damaged.repair().verify(EVERYTHING));
             try (var segment =
@@ -361,7 +361,7 @@ class LogRepairTest {
                     LogOpenException.class,
                     () -> PartitionLog.open(
                             disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, DelayedTasks.AT_ONCE, hints));
-            try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted)
+            try (var damaged = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, compacted, Offset.ZERO)
                     .orElseThrow()) {
                 repair(damaged.repair(), source);
             }
@@ -373,7 +373,7 @@ class LogRepairTest {
         try {
             return CrashRun.open(disk, CONFIG);
         } catch (LogOpenException e) {
-            try (var closed = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG)
+            try (var closed = DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, Offset.ZERO)
                     .orElseThrow()) {
                 repair(closed.repair(), source);
             }

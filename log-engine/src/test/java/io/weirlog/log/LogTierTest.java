@@ -44,7 +44,7 @@ class LogTierTest {
     private static LogConfig tiered(OptionalLong millis, OptionalLong bytes) {
         return LogConfig.builder()
                 .retentionMillis(OptionalLong.of(1))
-                .localRetention(Optional.of(new LocalRetention(millis, bytes)))
+                .localRetention(Optional.of(new LocalRetention(millis, bytes, false)))
                 .build();
     }
 

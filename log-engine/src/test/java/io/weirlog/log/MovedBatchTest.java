@@ -44,7 +44,7 @@ class MovedBatchTest {
     }
 
     private DamagedLog closed() throws IOException {
-        return DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, COMPACTED)
+        return DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, COMPACTED, Offset.ZERO)
                 .orElseThrow();
     }
 

@@ -200,7 +200,9 @@ class RetentionTest {
         var e = assertThrows(LogOpenException.class, () -> TestLogs.open(directory, CONFIG));
         var damage = assertInstanceOf(LogOpenFailure.CorruptMiddle.class, e.failure());
         // It would answer a repair that the lost offsets are deleted.
-        assertEquals(Optional.empty(), DamagedLog.open(new FileStorage(), directory, TestLogs.IDENTITY, CONFIG));
+        assertEquals(
+                Optional.empty(),
+                DamagedLog.open(new FileStorage(), directory, TestLogs.IDENTITY, CONFIG, Offset.ZERO));
 
         var start = damage.syncedEnd();
         Files.writeString(directory.resolve(LogFileNames.LOG_START), "0\n" + start + "\n");

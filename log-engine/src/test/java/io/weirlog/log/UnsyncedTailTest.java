@@ -40,7 +40,7 @@ class UnsyncedTailTest {
     }
 
     private DamagedLog open(LogConfig config) throws IOException {
-        return DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, config)
+        return DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, config, Offset.ZERO)
                 .orElseThrow();
     }
 

@@ -90,10 +90,10 @@ class PartitionAppendsTest {
         assertEquals(end, broker.leading().log().logEndOffset());
         var first = new AppendResult.First(new Offset(38), new LeaderEpoch(4), 2000);
         assertEquals(
-                new AppendResult.Repeated(Optional.of(first), 2, 1, durability),
+                new AppendResult.Repeated(Optional.of(first), 2, 1, durability, Optional.empty(), false),
                 get(appendFrom(7, 0, 38, Optional.empty())));
         assertEquals(
-                new AppendResult.Repeated(Optional.empty(), 2, 1, durability),
+                new AppendResult.Repeated(Optional.empty(), 2, 1, durability, Optional.empty(), false),
                 get(appendFrom(7, 0, 0, Optional.empty())),
                 "older than what is remembered");
         assertEquals(new Offset(38), baseOffset(appendFrom(7, 0, 38, Optional.of(new Offset(38)))));

@@ -52,7 +52,7 @@ class RetentionWithoutStoreTest extends ThreeBrokers {
                         .retentionMillis(OptionalLong.of(millis))
                         .retentionBytes(OptionalLong.of(bytes))
                         .localRetention(
-                                Optional.of(new LocalRetention(OptionalLong.of(millis), OptionalLong.of(bytes))))
+                                Optional.of(new LocalRetention(OptionalLong.of(millis), OptionalLong.of(bytes), false)))
                         .build(),
                 1);
         for (var i = 0; i < 8; i++) {

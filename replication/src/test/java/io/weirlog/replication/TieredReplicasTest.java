@@ -52,7 +52,7 @@ class TieredReplicasTest extends ThreeBrokers {
 
     private void start(OptionalLong localBytes) throws Exception {
         lagMax = Duration.ofSeconds(30);
-        var local = new LocalRetention(OptionalLong.empty(), localBytes);
+        var local = new LocalRetention(OptionalLong.empty(), localBytes, false);
         start(
                 LogConfig.builder()
                         .segmentBytes(900)

@@ -13,6 +13,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -42,7 +43,8 @@ class InternalTopicRulesTest {
                 new UUID(2, id),
                 List.of(),
                 FeatureRange.SUPPORTED,
-                Optional.empty())));
+                Optional.empty(),
+                Cordon.NONE)));
     }
 
     private static List<BrokerId> brokers(int count) {

@@ -66,7 +66,7 @@ final class SimController {
             active = leads;
             term++;
             late.deactivate();
-            step(leads ? new Event.Activated(nowMillis()) : new Event.Deactivated());
+            step(leads ? new Event.Activated(nowMillis(), true) : new Event.Deactivated());
         }
     }
 

@@ -33,7 +33,7 @@ class BackfillOfGapsTest {
         var config = LogConfig.builder()
                 .segmentBytes(20_000)
                 .segmentIndexBytes(256)
-                .localRetention(Optional.of(new LocalRetention(OptionalLong.empty(), OptionalLong.empty())))
+                .localRetention(Optional.of(new LocalRetention(OptionalLong.empty(), OptionalLong.empty(), false)))
                 .build();
         var identity = new PartitionIdentity("t", new TopicPartition(new TopicId(new UUID(1, 2)), 0));
         try (var cache = archive.cache(1 << 20, 1 << 20, 0);

@@ -69,15 +69,6 @@ public sealed interface ArchiveRequest {
         public RestoreTopic {
             heads = TreePMap.from(heads);
         }
-
-        public RestoreTopic(
-                NewTopic topic,
-                TopicId archiveId,
-                Map<Integer, ArchiveHead> heads,
-                LeaderEpoch firstEpoch,
-                long nextProducerIdMin) {
-            this(topic, archiveId, heads, firstEpoch, nextProducerIdMin, Optional.empty());
-        }
     }
 
     /// Records a step of a restore.

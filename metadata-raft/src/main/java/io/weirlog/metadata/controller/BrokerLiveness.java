@@ -81,11 +81,7 @@ public final class BrokerLiveness {
         /// This node leads the quorum now, and has applied its log.
         ///
         /// @param takesOver whether the brokers knew an active controller until just now
-        record Activated(long nowMillis, boolean takesOver) implements Event {
-            public Activated(long nowMillis) {
-                this(nowMillis, true);
-            }
-        }
+        record Activated(long nowMillis, boolean takesOver) implements Event {}
 
         record Deactivated() implements Event {}
 

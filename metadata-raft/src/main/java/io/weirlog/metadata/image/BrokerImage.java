@@ -38,21 +38,6 @@ public record BrokerImage(
         endpoints = Collections.unmodifiableMap(new TreeMap<>(endpoints));
     }
 
-    /// A broker without cordons.
-    public BrokerImage(
-            BrokerId id,
-            BrokerEpoch epoch,
-            Optional<String> rack,
-            Map<String, Endpoint> endpoints,
-            boolean fenced,
-            boolean draining,
-            UUID incarnation,
-            List<UUID> directories,
-            FeatureRange features,
-            Optional<UUID> bootId) {
-        this(id, epoch, rack, endpoints, fenced, draining, incarnation, directories, features, bootId, Cordon.NONE);
-    }
-
     /// Returns whether the broker gets no new replicas, because it or all its data directories are cordoned.
     public boolean isCordoned() {
         return cordon.broker()

@@ -229,7 +229,8 @@ class CodecTest {
                                 + "0f1203612f6218052006280730083809380a1805",
                         new ArchiveRequest.AdvanceStart(partition, epoch, new Offset(9), Optional.of(epoch)),
                         "d20120221e0a1000000000000000030000000000000004120808021009180920051805",
-                        new ArchiveRequest.RestoreTopic(topic, TOPIC, Map.of(0, head("a/b"), 2, head("a/c")), epoch, 6),
+                        new ArchiveRequest.RestoreTopic(
+                                topic, TOPIC, Map.of(0, head("a/b"), 2, head("a/c")), epoch, 6, Optional.empty()),
                         "d2016d2a6b0a190a017412100000000000000003000000000000000418032001124a0a100000"
                                 + "000000000003000000000000000412191001180920032804320f1203612f6218052006280730"
                                 + "083809121b08021001180920032804320f08021201631805200628073008380918052006",

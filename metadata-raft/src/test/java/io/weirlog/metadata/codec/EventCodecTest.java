@@ -17,6 +17,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.ControllerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.History;
@@ -48,7 +49,8 @@ class EventCodecTest {
             new UUID(6, 7),
             List.of(new UUID(8, 9)),
             new FeatureRange(1, 2),
-            Optional.empty());
+            Optional.empty(),
+            Cordon.NONE);
     private static final PartitionImage PARTITION = new PartitionImage(
             0,
             List.of(new BrokerId(3), new BrokerId(4)),

@@ -109,7 +109,7 @@ class BrokerLivenessTest {
 
     @Test
     void aBrokerThatIsBehindIsNotPutIntoService() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         register(1, new UUID(0, 1));
         register(2, new UUID(0, 2));
         var broker = broker(1);
@@ -129,7 +129,7 @@ class BrokerLivenessTest {
     @Test
     void brokersThatFellSilentTogetherAreFencedTogether() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         inService(2, 2, 0);
         inService(3, 3, 0);
@@ -153,7 +153,7 @@ class BrokerLivenessTest {
         assertEquals(List.of(), proposals);
         assertTrue(liveness.registrationBarrier(MetadataImage.of(state), ONE, new UUID(0, 9), 401)
                 .isEmpty());
-        step(new Event.Activated(1_000));
+        step(new Event.Activated(1_000, true));
         step(new Event.Tick(1_999));
         assertEquals(1, together.size());
         step(new Event.Tick(2_000));
@@ -167,7 +167,7 @@ class BrokerLivenessTest {
     @Test
     void anUnansweredProposalKeepsNoBrokerOutOfAJointFence() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         register(1, new UUID(0, 1));
         beat(1, 0, 1, Wish.SERVE);
         apply(command(proposals.removeFirst()));
@@ -194,7 +194,7 @@ class BrokerLivenessTest {
     @Test
     void aControllerThatStoodStillTakesNobodyIntoServiceWhoDoesNotSpeak() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         inService(2, 2, 0);
         beat(2, 1_400, 2, Wish.SERVE);
@@ -216,7 +216,7 @@ class BrokerLivenessTest {
     @Test
     void aControllerThatStoodStillForAMomentFencesOnlyWhoIsGone() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
             beat(id, 450, id, Wish.SERVE);
@@ -234,7 +234,7 @@ class BrokerLivenessTest {
 
     @Test
     void aControllerWhoseTicksAreAllLateJudgesAllTheSame() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         for (long now = 1_000; now <= 4_000; now += 1_000) {
             step(new Event.Tick(now));
@@ -244,7 +244,7 @@ class BrokerLivenessTest {
 
     @Test
     void aBrokenStreamHasAGrace() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         step(new Event.StreamBroken(1, 100));
         step(new Event.Tick(399));
@@ -262,7 +262,7 @@ class BrokerLivenessTest {
 
     @Test
     void aStreamThatComesBackInTimeIsNoMatter() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         beat(2, 100, 1, Wish.SERVE);
         step(new Event.StreamBroken(1, 150)); // The old one, after the new one.
@@ -274,7 +274,7 @@ class BrokerLivenessTest {
 
     @Test
     void silenceEndsASession() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         for (long now = 50; now < 3_000; now += 50) {
             step(new Event.Tick(now));
@@ -286,11 +286,11 @@ class BrokerLivenessTest {
 
     @Test
     void aFreshControllerGivesAThirdOfASession() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         step(new Event.Deactivated());
         step(new Event.Tick(50_000));
-        step(new Event.Activated(100_000));
+        step(new Event.Activated(100_000, true));
         for (long now = 100_050; now < 101_000; now += 50) {
             step(new Event.Tick(now));
         }
@@ -301,12 +301,12 @@ class BrokerLivenessTest {
 
     @Test
     void theLastThatAFreshControllerWaitsForHasTheGraceOnly() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
         }
         step(new Event.Deactivated());
-        step(new Event.Activated(100_000));
+        step(new Event.Activated(100_000, true));
         beat(4, 100_100, 1, Wish.SERVE);
         step(new Event.Tick(100_500));
         assertEquals(List.of(), proposals);
@@ -322,7 +322,7 @@ class BrokerLivenessTest {
 
     @Test
     void afterAnOutageAllHaveAFullSessionToFindTheController() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
         }
@@ -345,7 +345,7 @@ class BrokerLivenessTest {
     /// A controller that has just started on a busy machine needs seconds for its first answer.
     @Test
     void afterAnOutageSessionsBeginWithTheFirstHeartbeat() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         inService(2, 2, 0);
         step(new Event.Deactivated());
@@ -365,7 +365,7 @@ class BrokerLivenessTest {
 
     @Test
     void afterAnOutageBrokersThatAllStaySilentAreFencedInTheEnd() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         step(new Event.Deactivated());
         step(new Event.Activated(600_000, false));
@@ -381,7 +381,7 @@ class BrokerLivenessTest {
     @Test
     void afterAnOutageWhoWasRestartedNeedNotWaitSoLong() {
         apply(new MetadataCommand.FinalizeFeatureLevel(request(), 2));
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         inService(2, 2, 0);
         step(new Event.Deactivated());
@@ -398,7 +398,7 @@ class BrokerLivenessTest {
 
     @Test
     void aControllerThatStoodStillBlamesNobody() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         step(new Event.Tick(50));
         step(new Event.Tick(60_000));
@@ -410,12 +410,12 @@ class BrokerLivenessTest {
 
     @Test
     void aFreshControllerThatStoodStillHurriesNobody() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         for (int id = 1; id <= 3; id++) {
             inService(id, id, 0);
         }
         step(new Event.Deactivated());
-        step(new Event.Activated(100_000));
+        step(new Event.Activated(100_000, true));
         beat(4, 100_100, 1, Wish.SERVE);
         beat(5, 100_100, 2, Wish.SERVE);
         step(new Event.Tick(102_000));
@@ -428,7 +428,7 @@ class BrokerLivenessTest {
 
     @Test
     void aDrainEndsInAStop() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         beat(1, 100, 1, Wish.DRAIN);
         assertFalse(answers.getLast().mayStop());
@@ -446,7 +446,7 @@ class BrokerLivenessTest {
 
     @Test
     void anOperatorsDrainIsNotCalledOff() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         apply(new MetadataCommand.DrainBroker(request(), ONE, broker(1).epoch()));
         apply(new MetadataCommand.FenceBroker(request(), ONE, broker(1).epoch()));
@@ -455,7 +455,7 @@ class BrokerLivenessTest {
     }
 
     private void drained() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         apply(new MetadataCommand.DrainBroker(request(), ONE, broker(1).epoch()));
     }
@@ -515,7 +515,7 @@ class BrokerLivenessTest {
 
     @Test
     void anEarlierLifeIsOver() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         var before = broker(1);
         register(1, new UUID(0, 99));
@@ -527,7 +527,7 @@ class BrokerLivenessTest {
 
     @Test
     void aLivingBrokerKeepsItsPlace() {
-        step(new Event.Activated(0));
+        step(new Event.Activated(0, true));
         inService(1, 1, 0);
         var image = MetadataImage.of(state);
         var other = new UUID(0, 99);
@@ -581,7 +581,7 @@ class BrokerLivenessTest {
                     active = !active || now == 0;
                     activeSince = now;
                     streams.clear();
-                    step(active ? new Event.Activated(now) : new Event.Deactivated());
+                    step(active ? new Event.Activated(now, true) : new Event.Deactivated());
                 }
                 if (active) {
                     brokers(now);

@@ -264,7 +264,8 @@ class ArchiveRulesTest {
     }
 
     private static ArchiveRequest restore(String name, Map<Integer, ArchiveHead> heads) {
-        return new ArchiveRequest.RestoreTopic(topic(name), new TopicId(new UUID(9, 9)), heads, FIRST.next(), 5_000);
+        return new ArchiveRequest.RestoreTopic(
+                topic(name), new TopicId(new UUID(9, 9)), heads, FIRST.next(), 5_000, Optional.empty());
     }
 
     private static NewTopic topic(String name) {

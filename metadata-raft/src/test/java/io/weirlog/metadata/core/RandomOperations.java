@@ -204,7 +204,8 @@ public final class RandomOperations {
                         new TopicId(new UUID(8, random.nextInt(4))),
                         Map.of(0, head(any(List.of("own", "old", "older")), new LeaderEpoch(2), 7)),
                         new LeaderEpoch(3),
-                        random.nextInt(5_000));
+                        random.nextInt(5_000),
+                        Optional.empty());
         };
     }
 

@@ -46,10 +46,6 @@ public sealed interface AppendResult {
             Optional<Reused> reused,
             boolean uncertain)
             implements InLog {
-        /// A retry, as far as the log shows.
-        public Repeated(Optional<First> first, int recordCount, int acknowledgedBy, Durability durability) {
-            this(first, recordCount, acknowledgedBy, durability, Optional.empty(), false);
-        }
 
         @Override
         public Repeated heldBy(int replicas) {

@@ -39,9 +39,6 @@ public final class ReplicationStream {
     /// @param shareBytes how much a partition sends at a turn; a batch that is larger goes as a whole
     /// @param throttles whether partitions whose replica is only being added wait for [Event.Allowed]
     public record Limits(long windowBytes, int shareBytes, boolean throttles) {
-        public Limits(long windowBytes, int shareBytes) {
-            this(windowBytes, shareBytes, true);
-        }
 
         public Limits {
             Invariant.check(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ReplicationStreamTest {
     private static final StreamSession SESSION = new StreamSession(1);
 
-    private final ReplicationStream stream = new ReplicationStream(new ReplicationStream.Limits(100, 10));
+    private final ReplicationStream stream = new ReplicationStream(new ReplicationStream.Limits(100, 10, true));
 
     private static TopicPartition partition(int number) {
         return new TopicPartition(new TopicId(new UUID(1, 1)), number);
@@ -96,7 +96,7 @@ class ReplicationStreamTest {
 
     @Test
     void turnsAlternateWhileThereIsAnAllowance() {
-        var sender = new ReplicationStream(new ReplicationStream.Limits(1_000, 10));
+        var sender = new ReplicationStream(new ReplicationStream.Limits(1_000, 10, true));
         sender.step(new Event.Throttled(partition(0), true));
         sender.step(new Event.Start(partition(0), SESSION, Offset.ZERO, new Offset(1_000)));
         sender.step(new Event.Allowed(50));
@@ -138,7 +138,7 @@ class ReplicationStreamTest {
     void sendsAllInOrderFairlyAndWithinTheWindow() {
         for (var seed = 0; seed < 500; seed++) {
             var random = new Random(seed);
-            var sender = new ReplicationStream(new ReplicationStream.Limits(100, 10));
+            var sender = new ReplicationStream(new ReplicationStream.Limits(100, 10, true));
             var ends = new long[5];
             var next = new long[5];
             var reads = new ArrayDeque<Effect.Send>();

@@ -122,7 +122,7 @@ class FollowerStreamTest {
                 new BrokerId(3),
                 new OnlyLog(log, copies, slices),
                 outbound,
-                new ReplicationStream.Limits(windowBytes, 1 << 10),
+                new ReplicationStream.Limits(windowBytes, 1 << 10, true),
                 new FollowerStream.Threads(quick, reading, DelayedTasks.AT_ONCE),
                 () -> {});
     }

@@ -82,7 +82,7 @@ class FollowerStreamsTest {
     void anOpeningThatComesLateOnAStreamThatWasReplacedIsNotHeard() {
         var streams = new FollowerStreams(
                 leaders,
-                new ReplicationStream.Limits(1 << 20, 1 << 10),
+                new ReplicationStream.Limits(1 << 20, 1 << 10, true),
                 new FollowerStream.Threads(tasks::add, tasks::add, DelayedTasks.AT_ONCE),
                 () -> 0);
         var former = streams.accept(FOLLOWER, new Deaf());
@@ -101,7 +101,7 @@ class FollowerStreamsTest {
     private FollowerStream watched() {
         var streams = new FollowerStreams(
                 leaders,
-                new ReplicationStream.Limits(1 << 20, 1 << 10),
+                new ReplicationStream.Limits(1 << 20, 1 << 10, true),
                 new FollowerStream.Threads(Runnable::run, Runnable::run, (task, delayMillis) -> looks.add(task)),
                 () -> nowNanos);
         return streams.accept(FOLLOWER, new Outbound<>() {

@@ -60,7 +60,7 @@ class UnreadableLogTest implements FollowerStream.Leaders, Outbound<ToFollower> 
                 new BrokerId(3),
                 this,
                 this,
-                new ReplicationStream.Limits(1 << 20, 1 << 16),
+                new ReplicationStream.Limits(1 << 20, 1 << 16, true),
                 new FollowerStream.Threads(Runnable::run, Runnable::run, DelayedTasks.AT_ONCE),
                 () -> {});
     }

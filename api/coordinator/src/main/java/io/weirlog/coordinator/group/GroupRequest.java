@@ -90,11 +90,7 @@ public sealed interface GroupRequest {
     /// @param stable whether to refuse as long as a transaction may change one of them
     record FetchOffsets(
             GroupId group, Optional<MemberRef> by, Optional<List<TopicPartition>> partitions, boolean stable)
-            implements GroupRequest {
-        public FetchOffsets(GroupId group, Optional<MemberRef> by, Optional<List<TopicPartition>> partitions) {
-            this(group, by, partitions, false);
-        }
-    }
+            implements GroupRequest {}
 
     /// Wraps a request of the classic protocol.
     record Classic(ClassicRequest request) implements GroupRequest {}

@@ -9,8 +9,4 @@ public record TransactionResult(List<List<TransactionRecord>> parts, List<Decisi
         parts = List.copyOf(parts);
         replies = List.copyOf(replies);
     }
-
-    List<TransactionRecord> records() {
-        return parts.stream().flatMap(List::stream).toList();
-    }
 }

@@ -219,7 +219,7 @@ final class GroupBench {
 
     Map<Integer, Long> committed() {
         var found = new TreeMap<Integer, Long>();
-        var fetch = new GroupRequest.FetchOffsets(GROUP, Optional.empty(), Optional.empty());
+        var fetch = new GroupRequest.FetchOffsets(GROUP, Optional.empty(), Optional.empty(), false);
         ask(GroupReply.Offsets.class, fetch)
                 .offsets()
                 .forEach((partition, offset) -> found.put(partition.partition(), offset.nextOffset()));

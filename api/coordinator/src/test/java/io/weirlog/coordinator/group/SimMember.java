@@ -304,7 +304,8 @@ final class SimMember implements SimProcess {
 
         private void fetch(List<TopicPartition> partitions) {
             var ref = new GroupRequest.MemberRef(member, epoch);
-            var request = new GroupRequest.FetchOffsets(GroupSim.GROUP, Optional.of(ref), Optional.of(partitions));
+            var request =
+                    new GroupRequest.FetchOffsets(GroupSim.GROUP, Optional.of(ref), Optional.of(partitions), false);
             var read = sim.oracle().reading(GroupSim.GROUP, Optional.of(ref));
             sim.call(
                     broker,

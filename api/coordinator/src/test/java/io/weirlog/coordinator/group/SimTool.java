@@ -42,7 +42,7 @@ final class SimTool {
     }
 
     private void fetch(GroupId group) {
-        var request = new GroupRequest.FetchOffsets(group, Optional.empty(), Optional.empty());
+        var request = new GroupRequest.FetchOffsets(group, Optional.empty(), Optional.empty(), false);
         var read = sim.oracle().reading(group, Optional.empty());
         sim.call(
                 broker(),

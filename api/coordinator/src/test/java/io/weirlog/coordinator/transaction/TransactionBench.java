@@ -156,7 +156,7 @@ final class TransactionBench {
             machine.giveProducerId(producerIds++);
         }
         var decided = machine.step(event);
-        log.addAll(decided.records());
+        decided.parts().forEach(log::addAll);
         decided.replies().forEach(reply -> replies.put(reply.number(), reply.reply()));
     }
 

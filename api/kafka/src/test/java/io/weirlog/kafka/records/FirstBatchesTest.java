@@ -34,7 +34,7 @@ class FirstBatchesTest {
         assertTrue(firstBatches.isAwaited(PARTITION, batch(7, 1), 1));
         assertFalse(firstBatches.isAwaited(PARTITION, batch(8, 1), 1));
 
-        var inLog = new AppendResult.Repeated(Optional.empty(), 1, 1, Durability.FSYNC);
+        var inLog = new AppendResult.Repeated(Optional.empty(), 1, 1, Durability.FSYNC, Optional.empty(), false);
         firstBatches.arrived(PARTITION, batch(7, 0), 2).accept(inLog);
 
         assertFalse(firstBatches.isAwaited(PARTITION, batch(7, 1), 3));

@@ -140,7 +140,12 @@ class ArchiveSweeperTest {
         scene.store.objects().putAll(old.store.objects());
         delete(scene);
         scene.apply(new ArchiveRequest.RestoreTopic(
-                scene.newTopic(1), old.topic().id(), old.topic().archive().heads(), new LeaderEpoch(9), 0));
+                scene.newTopic(1),
+                old.topic().id(),
+                old.topic().archive().heads(),
+                new LeaderEpoch(9),
+                0,
+                Optional.empty()));
         scene.deleteBefore(1);
         var floor = scene.image();
         scene.apply(new ArchiveRequest.Adopt("own"));

@@ -67,7 +67,7 @@ class BackfillTest {
         log.reconfigure(LogConfig.builder()
                 .segmentBytes(700)
                 .segmentIndexBytes(256)
-                .localRetention(Optional.of(new LocalRetention(millis, bytes)))
+                .localRetention(Optional.of(new LocalRetention(millis, bytes, false)))
                 .build());
     }
 

@@ -12,6 +12,7 @@ import io.weirlog.metadata.command.ElectionReason;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -90,7 +91,8 @@ public final class LoneBroker implements AutoCloseable {
                 new UUID(0, 1),
                 List.of(),
                 FeatureRange.SUPPORTED,
-                Optional.empty()))));
+                Optional.empty(),
+                Cordon.NONE))));
     }
 
     public FaultyPartitions faults() {

@@ -12,6 +12,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
@@ -133,7 +134,8 @@ class ProductionChecksTest {
                 new UUID(2, id.value()),
                 List.of(),
                 FeatureRange.SUPPORTED,
-                Optional.empty());
+                Optional.empty(),
+                Cordon.NONE);
     }
 
     private BrokerReport report(BrokerId id) {

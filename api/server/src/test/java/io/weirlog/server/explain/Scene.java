@@ -10,6 +10,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
@@ -68,7 +69,8 @@ final class Scene {
                 new UUID(2, id.value()),
                 List.of(),
                 FeatureRange.SUPPORTED,
-                Optional.empty());
+                Optional.empty(),
+                Cordon.NONE);
     }
 
     private PartitionImage partition(Optional<BrokerId> leader, BrokerId... inSync) {

@@ -14,6 +14,7 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
@@ -117,7 +118,8 @@ class ClusterHealthTest {
                 new UUID(2, id.value()),
                 List.of(),
                 FeatureRange.SUPPORTED,
-                Optional.empty());
+                Optional.empty(),
+                Cordon.NONE);
     }
 
     @Test

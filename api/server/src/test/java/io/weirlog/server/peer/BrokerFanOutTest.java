@@ -9,6 +9,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.tls.NodeTls;
 import java.time.Duration;
@@ -37,7 +38,8 @@ class BrokerFanOutTest {
                 new UUID(2, 1),
                 List.of(),
                 FeatureRange.SUPPORTED,
-                Optional.empty());
+                Optional.empty(),
+                Cordon.NONE);
         return MetadataImage.of(MetadataState.EMPTY.followed(1, List.of(new MetadataEvent.BrokerRegistered(self))));
     }
 

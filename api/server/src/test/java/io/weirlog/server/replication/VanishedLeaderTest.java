@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.replication.link.FromLeader;
@@ -80,7 +81,8 @@ class VanishedLeaderTest {
                 new UUID(1, 1),
                 List.of(),
                 features,
-                Optional.empty()));
+                Optional.empty(),
+                Cordon.NONE));
     }
 
     private BrokerTransport transport(FeatureRange features, Supplier<Optional<Endpoint>> address) {
