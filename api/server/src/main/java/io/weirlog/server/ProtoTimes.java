@@ -30,6 +30,13 @@ public final class ProtoTimes {
         return Math.clamp(duration.getSeconds(), -SECONDS_MAX, SECONDS_MAX) * 1000 + duration.getNanos() / 1_000_000;
     }
 
+    public static Timestamp timestamp(long millis) {
+        return Timestamp.newBuilder()
+                .setSeconds(Math.floorDiv(millis, 1000L))
+                .setNanos((int) Math.floorMod(millis, 1000L) * 1_000_000)
+                .build();
+    }
+
     public static Timestamp timestamp(Instant at) {
         return Timestamp.newBuilder()
                 .setSeconds(at.getEpochSecond())

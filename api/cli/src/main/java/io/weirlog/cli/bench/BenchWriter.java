@@ -42,11 +42,6 @@ final class BenchWriter {
             return latencies;
         }
 
-        /// Returns the number of records passed to the producer.
-        long sent() {
-            return sent;
-        }
-
         /// Returns the time from the start to the last acknowledgement.
         Duration took() {
             return took;

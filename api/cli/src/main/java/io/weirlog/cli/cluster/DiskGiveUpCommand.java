@@ -1,8 +1,8 @@
 package io.weirlog.cli.cluster;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.OutputCommand;
 import io.weirlog.server.node.directory.KnownDirectories;
 import java.io.IOException;
@@ -26,8 +26,7 @@ final class DiskGiveUpCommand extends OutputCommand {
 
     @Override
     public Integer call() throws IOException, CommandFailed {
-        var ids = new JsonArray();
-        KnownDirectories.giveUp(home, lost).forEach(id -> ids.add(id.toString()));
+        var ids = Json.strings(KnownDirectories.giveUp(home, lost));
         if (ids.isEmpty()) {
             throw new CommandFailed("no node in " + home + " has lost " + lost
                     + ": the directory is still there, is given up already, or was never this node's."

@@ -2,6 +2,8 @@ package io.weirlog.cli.conformance;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.Json;
 import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.GroupConsumer;
 import io.weirlog.client.GroupOptions;
@@ -107,9 +109,7 @@ final class JavaDriverMember extends JavaDriverConsumer {
         }
 
         private static JsonArray array(Set<Integer> partitions) {
-            var array = new JsonArray();
-            partitions.forEach(array::add);
-            return array;
+            return Json.array(partitions, JsonPrimitive::new);
         }
 
         @Override

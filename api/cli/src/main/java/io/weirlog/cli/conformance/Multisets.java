@@ -2,6 +2,7 @@ package io.weirlog.cli.conformance;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import io.weirlog.cli.support.Json;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -27,8 +28,6 @@ final class Multisets {
     static JsonArray once(JsonArray values) {
         var once = new LinkedHashSet<JsonElement>();
         values.forEach(once::add);
-        var array = new JsonArray();
-        once.forEach(array::add);
-        return array;
+        return Json.array(once, value -> value);
     }
 }

@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.Json;
 import io.weirlog.client.ConsumerOptions;
 import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.ProducerRecord;
@@ -78,8 +79,6 @@ final class Records {
 
     /// Returns the `value` field of each record.
     static JsonArray values(JsonArray records) {
-        var values = new JsonArray();
-        records.forEach(record -> values.add(record.getAsJsonObject().get("value")));
-        return values;
+        return Json.array(records.asList(), record -> record.getAsJsonObject().get("value"));
     }
 }

@@ -3,6 +3,7 @@ package io.weirlog.cli.conformance;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.Json;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
@@ -67,17 +68,17 @@ final class ScenarioContext implements AutoCloseable {
     JsonElement variable(String name) {
         return switch (name) {
             case "topic", "group" -> new JsonPrimitive(topic);
-            case "all" -> ScenarioFile.array(cluster.addresses());
-            case "leader" -> ScenarioFile.array(List.of(leader()));
+            case "all" -> Json.strings(cluster.addresses());
+            case "leader" -> Json.strings(List.of(leader()));
             case "other" -> {
                 var leader = leader();
-                yield ScenarioFile.array(List.of(cluster.addresses().stream()
+                yield Json.strings(List.of(cluster.addresses().stream()
                         .filter(address -> !address.equals(leader))
                         .findFirst()
                         .orElse(leader)));
             }
-            case "faulty" -> ScenarioFile.array(List.of(faulty().address()));
-            case "dead_first" -> ScenarioFile.array(List.of(NOBODY, leader()));
+            case "faulty" -> Json.strings(List.of(faulty().address()));
+            case "dead_first" -> Json.strings(List.of(NOBODY, leader()));
             default -> throw new IllegalArgumentException("there is no variable $" + name);
         };
     }

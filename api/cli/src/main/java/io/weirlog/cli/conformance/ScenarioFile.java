@@ -1,6 +1,5 @@
 package io.weirlog.cli.conformance;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -153,11 +152,5 @@ final class ScenarioFile {
                 throw new IllegalArgumentException("there is no key " + key + " in " + Expectation.brief(object));
             }
         }
-    }
-
-    static JsonArray array(List<String> texts) {
-        var array = new JsonArray();
-        texts.forEach(array::add);
-        return array;
     }
 }

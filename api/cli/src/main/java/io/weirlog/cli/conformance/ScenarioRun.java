@@ -6,6 +6,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.cli.support.Json;
 import io.weirlog.client.WeirlogException;
 import java.time.Duration;
 import java.util.Optional;
@@ -160,9 +161,7 @@ final class ScenarioRun {
     }
 
     private JsonArray valuesSince(int before) {
-        var came = new JsonArray();
-        ledger.values().subList(before, ledger.values().size()).forEach(came::add);
-        return came;
+        return Json.array(ledger.values().subList(before, ledger.values().size()), value -> value);
     }
 
     private int count(Step.Order order, int before) {

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.weirlog.cli.support.Json;
 import java.util.function.Function;
 
 /// Expands the variables and generators in a scenario's JSON:
@@ -30,11 +31,7 @@ final class Template {
             case JsonPrimitive primitive
             when primitive.isString() && primitive.getAsString().startsWith("$") ->
                 variables.apply(primitive.getAsString().substring(1));
-            case JsonArray array -> {
-                var expanded = new JsonArray();
-                array.forEach(item -> expanded.add(expand(item)));
-                yield expanded;
-            }
+            case JsonArray array -> Json.array(array.asList(), this::expand);
             case JsonObject object -> expandObject(object);
             default -> element; // A number, a truth value, null or plain text; the type is not ours to seal.
         };

@@ -16,7 +16,14 @@ import java.util.TreeSet;
 /// | open | it commits or aborts, its time is over, another instance takes over | ending |
 /// | ending | the marker is in all partitions that still exist | idle |
 public sealed interface Phase {
-    record Idle() implements Phase {}
+    NavigableSet<TopicPartition> partitions();
+
+    record Idle() implements Phase {
+        @Override
+        public NavigableSet<TopicPartition> partitions() {
+            return Collections.emptyNavigableSet();
+        }
+    }
 
     /// @param beganMillis since 1970
     /// @param write the request that a broker carries out for a client; empty: the producer is a client

@@ -2,6 +2,7 @@ package io.weirlog.kafka.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.AccessToken;
@@ -10,8 +11,6 @@ import io.weirlog.server.request.LoginMethod;
 import io.weirlog.server.security.Authenticator;
 import io.weirlog.server.security.Authenticator.Login;
 import io.weirlog.server.security.LoginRefused;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -71,11 +70,7 @@ public interface SaslExchange {
         }
 
         private static byte[] sha256(String text) {
-            try {
-                return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
-            }
+            return Hashing.sha256().hashString(text, UTF_8).asBytes();
         }
     }
 

@@ -9,6 +9,7 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
+import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.transaction.TransactionsTopic;
@@ -127,7 +128,7 @@ public final class FindCoordinatorHandler
         }
         if (type == CoordinatorType.TRANSACTION.id()) {
             cluster.requireTransactions();
-            return TransactionsTopic.in(topics.image()).map(topic -> TransactionsTopic.partitionOf(key, topic));
+            return TransactionsTopic.in(topics.image()).map(topic -> CoordinatorTopic.partitionOf(key, topic));
         }
         throw Errors.INVALID_REQUEST.exception(
                 "clients can look up only the coordinators of groups and transactional ids");

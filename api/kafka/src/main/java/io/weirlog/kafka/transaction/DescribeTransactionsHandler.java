@@ -1,7 +1,5 @@
 package io.weirlog.kafka.transaction;
 
-import io.weirlog.common.TopicPartition;
-import io.weirlog.coordinator.transaction.Phase;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.coordinator.transaction.TransactionalId;
@@ -13,8 +11,6 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -86,7 +82,7 @@ public final class DescribeTransactionsHandler
                 .setTransactionStartTimeMs(summary.beganMillis().orElse(NONE))
                 .setProducerId(summary.producer().id())
                 .setProducerEpoch(summary.producer().epoch());
-        for (var partition : partitions(described.state().phase())) {
+        for (var partition : described.state().phase().partitions()) {
             topics.image().topic(partition.topicId()).ifPresent(topic -> {
                 var known = state.topics().find(topic.name());
                 if (known == null) {
@@ -97,13 +93,5 @@ public final class DescribeTransactionsHandler
             });
         }
         return state;
-    }
-
-    private static Collection<TopicPartition> partitions(Phase phase) {
-        return switch (phase) {
-            case Phase.Idle _ -> List.of();
-            case Phase.Open open -> open.partitions();
-            case Phase.Ending ending -> ending.partitions();
-        };
     }
 }

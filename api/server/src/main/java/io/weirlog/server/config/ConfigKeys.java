@@ -487,7 +487,7 @@ public final class ConfigKeys {
             "How long a compacting thread waits after it found nothing to do.");
     public static final ConfigKey<OptionalLong> SCRUB_BYTES_PER_SECOND = dynamic(key(
             "scrub.bytes.per.second",
-            ConfigTypes.bytesOrOff(64 * 1024, 1024 * GIB),
+            ConfigTypes.bytesOr("off", 64 * 1024, 1024 * GIB),
             "4MiB",
             "How fast the scrubber reads each data directory to find damaged segments and indexes."));
     public static final ConfigKey<Duration> SCRUB_INTERVAL = dynamic(key(
@@ -497,7 +497,7 @@ public final class ConfigKeys {
             "The minimum time between the starts of two passes of the scrubber over a data directory."));
     public static final ConfigKey<OptionalLong> REASSIGNMENT_BYTES_PER_SECOND = dynamic(key(
             "reassignment.bytes.per.second",
-            ConfigTypes.bytesOrUnlimited(MOVE_RATE_MIN, MOVE_RATE_MAX),
+            ConfigTypes.bytesOr("unlimited", MOVE_RATE_MIN, MOVE_RATE_MAX),
             "64MiB",
             "How much the broker may send to all replicas together that are being added to partitions that it leads."
                     + " Replicas in sync are not throttled."));

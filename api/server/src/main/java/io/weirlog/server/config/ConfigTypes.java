@@ -79,18 +79,10 @@ final class ConfigTypes {
                 text -> text.matches("\\d+") ? Long.parseLong(text) : Units.parseBytes(text));
     }
 
-    static ConfigType<OptionalLong> bytesOrUnlimited(long min, long max) {
+    static ConfigType<OptionalLong> bytesOr(String none, long min, long max) {
         return new ConfigType<>(
-                sizeRange(min, max) + ", or 'unlimited'",
-                text -> text.equals("unlimited")
-                        ? OptionalLong.empty()
-                        : OptionalLong.of(inRange(Units.parseBytes(text), min, max)));
-    }
-
-    static ConfigType<OptionalLong> bytesOrOff(long min, long max) {
-        return new ConfigType<>(
-                sizeRange(min, max) + ", or 'off'",
-                text -> text.equals("off")
+                sizeRange(min, max) + ", or '" + none + "'",
+                text -> text.equals(none)
                         ? OptionalLong.empty()
                         : OptionalLong.of(inRange(Units.parseBytes(text), min, max)));
     }

@@ -9,7 +9,6 @@ import io.weirlog.internal.v1.SlowDirectoryState;
 import io.weirlog.internal.v1.TopicPartitions;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.server.Uuids;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,15 +72,9 @@ final class DiskMessages {
     }
 
     private static List<TopicPartition> partitions(List<TopicPartitions> topics) {
-        var partitions = new ArrayList<TopicPartition>();
-        for (var topic : topics) {
-            if (topic.getTopicId().size() == TopicId.BYTES) {
-                var id = TopicId.fromBytes(topic.getTopicId().toByteArray());
-                topic.getPartitionsList().stream()
-                        .filter(number -> number >= 0)
-                        .forEach(number -> partitions.add(new TopicPartition(id, number)));
-            }
-        }
-        return partitions;
+        return topics.stream()
+                .flatMap(topic -> topic.getPartitionsList().stream()
+                        .flatMap(number -> Uuids.partition(topic.getTopicId(), number).stream()))
+                .toList();
     }
 }

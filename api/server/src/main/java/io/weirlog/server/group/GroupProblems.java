@@ -10,8 +10,6 @@ import java.util.Map;
 
 /// Translates a group's refusals into errors for clients.
 public final class GroupProblems {
-    private static final long RETRY_MILLIS = 100;
-
     private GroupProblems() {}
 
     /// @param group the id that the client named; put into the problem's metadata
@@ -24,12 +22,9 @@ public final class GroupProblems {
                 problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH, refused, group);
             case FENCED_MEMBER -> problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_FENCED_MEMBER, refused, group);
             case COORDINATOR_LOADING ->
-                Problems.retryAfterMillis(
-                        problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_COORDINATOR_LOADING, refused, group),
-                        RETRY_MILLIS);
-            case GROUP_NOT_EMPTY ->
-                problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY, refused, group);
-            case INCONSISTENT_PROTOCOL ->
+                ServerProblems.retryable(
+                        problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_COORDINATOR_LOADING, refused, group));
+            case GROUP_NOT_EMPTY, INCONSISTENT_PROTOCOL ->
                 problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY, refused, group);
             case UNKNOWN_GROUP ->
                 problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_GROUP, refused, group);
@@ -42,17 +37,15 @@ public final class GroupProblems {
             case LIMIT_REACHED ->
                 problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, refused, group);
             case BUSY ->
-                Problems.retryAfterMillis(
-                        problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, refused, group),
-                        RETRY_MILLIS);
+                ServerProblems.retryable(
+                        problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, refused, group));
             case PARTITION_NOT_OWNED ->
                 problem(Status.Code.ABORTED, ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED, refused, group);
             case TRANSACTION_ENDED ->
                 problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_TRANSACTION_NOT_OPEN, refused, group);
             case OFFSETS_PENDING ->
-                Problems.retryAfterMillis(
-                        problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_OFFSETS_PENDING, refused, group),
-                        RETRY_MILLIS);
+                ServerProblems.retryable(
+                        problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_OFFSETS_PENDING, refused, group));
             case UNKNOWN_PARTITION ->
                 problem(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_PARTITION, refused, group);
         };

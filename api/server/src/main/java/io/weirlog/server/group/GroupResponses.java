@@ -12,7 +12,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.Assignor;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.CommitOffsetsResponse;
@@ -133,7 +132,7 @@ final class GroupResponses {
                 .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .setNote(offset.note())
-                .setCommitTime(RecordCodec.timestamp(offset.commitMillis()));
+                .setCommitTime(ProtoTimes.timestamp(offset.commitMillis()));
         if (offset.nextOffset() < 0) {
             return Optional.of(message.setNegativeOffset(offset.nextOffset()).build());
         }
@@ -177,7 +176,7 @@ final class GroupResponses {
                 .setAssignor(assignor(group.meta().assignor()))
                 .setCoordinator(coordinator);
         group.delays().forEach(delay -> response.addDelays(GroupDelays.message(delay, image)));
-        group.meta().emptySinceMillis().ifPresent(millis -> response.setEmptySince(RecordCodec.timestamp(millis)));
+        group.meta().emptySinceMillis().ifPresent(millis -> response.setEmptySince(ProtoTimes.timestamp(millis)));
         Map<TopicPartition, String> owners = new HashMap<>();
         for (var member : group.members()) {
             response.addMembers(member(member, image));

@@ -69,7 +69,7 @@ public final class LocalGroups {
             case GroupRequest.DeleteGroup delete -> ask(delete.group(), request);
             case GroupRequest.DeleteOffsets delete -> ask(delete.group(), request);
             case GroupRequest.SetOffsets set -> ask(set.group(), request);
-            // This request is for a partition, not for a group: see `GroupServices.endOffsets`.
+            // This request is for a partition, not for a group: see `TransactionEnds`.
             case GroupRequest.EndTransaction _ -> CompletableFuture.completedFuture(new Answer.NotCoordinator<>());
         };
     }

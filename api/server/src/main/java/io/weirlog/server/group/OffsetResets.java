@@ -7,7 +7,6 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.coordinator.CoordinatorCalls;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
@@ -160,7 +159,7 @@ public final class OffsetResets {
         var position = StartPosition.newBuilder();
         return switch (reset.getToCase()) {
             case AGE ->
-                position.setTimestamp(RecordCodec.timestamp(clock.millis() - ProtoTimes.millis(reset.getAge())))
+                position.setTimestamp(ProtoTimes.timestamp(clock.millis() - ProtoTimes.millis(reset.getAge())))
                         .build();
             case POSITION ->
                 reset.getPosition().hasTimestamp()

@@ -21,7 +21,9 @@ public final class TransactionEnds {
         this.topics = topics;
     }
 
-    /// See `GroupServices.endOffsets`.
+    /// Commits or drops a producer's offsets in a partition of `__offsets`, and reports success as `AlreadyWritten`.
+    ///
+    /// @param deadlineNanos on the clock of [System#nanoTime]
     public CompletableFuture<MarkerAppendResult> end(int partition, TransactionMarker marker, long deadlineNanos) {
         var topic = OffsetsTopic.in(topics.image());
         if (topic.isEmpty()) {

@@ -7,9 +7,9 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.weirlog.common.TopicId;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.PutRequest;
@@ -187,8 +187,7 @@ final class QueueCalls {
 
     private static Optional<ByteString> requestId(JsonFields fields) throws HttpRefusal {
         try {
-            return fields.text("request_id")
-                    .map(text -> ByteString.copyFrom(new TopicId(UUID.fromString(text)).toBytes()));
+            return fields.text("request_id").map(text -> Uuids.bytes(UUID.fromString(text)));
         } catch (IllegalArgumentException e) {
             throw HttpRefusal.of("'request_id' must be a UUID");
         }

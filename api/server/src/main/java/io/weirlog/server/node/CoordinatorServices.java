@@ -6,6 +6,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.delay.DelayedCounts;
 import io.weirlog.server.group.OffsetsTopic;
+import io.weirlog.server.group.TransactionEnds;
 import io.weirlog.server.grpc.group.GroupServices;
 import io.weirlog.server.grpc.queue.QueueServices;
 import io.weirlog.server.grpc.transaction.TransactionApi;
@@ -57,10 +58,10 @@ final class CoordinatorServices implements BrokerPart {
                 broker.streams,
                 data.unread));
         var receipts = new QueueTransactions(topics, queues.queues(), queues.coordinators(), open, broker.executor);
+        var offsets = new TransactionEnds(groups.coordinators(), broker.topics);
         data.markers.add(
                 OffsetsTopic.TOPIC,
-                (id, marker, epochRises, deadlineNanos) ->
-                        groups.endOffsets(id.partition(), marker, epochRises, deadlineNanos));
+                (id, marker, _, deadlineNanos) -> offsets.end(id.partition(), marker, deadlineNanos));
         data.markers.add(QueuesTopic.TOPIC, (id, marker, _, _) -> receipts.end(id, marker));
         var logs = new ServiceLogs(data.producer::append, groups.port(), receipts::hold);
         transactionApi = data.transactions.api(logs, data.memory);

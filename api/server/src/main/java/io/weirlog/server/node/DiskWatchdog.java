@@ -39,7 +39,7 @@ final class DiskWatchdog implements AutoCloseable {
     private final List<Disk> disks = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ResourceStack resources = new ResourceStack();
-    private final ScheduledExecutorService thread = executor("weirlog-disk-watchdog");
+    private final ScheduledExecutorService thread = Timers.named("weirlog-disk-watchdog");
 
     private record Disk(Path directory, DiskWatch watch, LongSupplier otherWaitMillis) {}
 
@@ -47,10 +47,6 @@ final class DiskWatchdog implements AutoCloseable {
         this.timeoutMillis = timeoutMillis;
         this.registry = registry;
         var _ = Scheduler.every(Duration.ofMillis(DiskWatch.TICK_MILLIS), thread, "disk-watchdog", this::look);
-    }
-
-    private static ScheduledExecutorService executor(String name) {
-        return Timers.named(name);
     }
 
     /// Watches a directory until this is closed.
@@ -70,7 +66,7 @@ final class DiskWatchdog implements AutoCloseable {
                 "The longest recent wait for a read, write or sync; 0 below an eighth of disk.timeout.ms",
                 directory,
                 () -> watch.verdict().delayMillis() / 1e3);
-        var prober = executor("weirlog-disk-probe");
+        var prober = Timers.named("weirlog-disk-probe");
         var _ = Scheduler.nowAndEvery(
                 Duration.ofMillis(PROBE_MILLIS), prober, "disk-probe", new Probe(probed.resolve(PROBE), watch));
         resources.opened((AutoCloseable) () -> {

@@ -6,13 +6,13 @@ import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.VoterHistory;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.Timers;
 import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.controller.VoterCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +30,7 @@ final class HistoryWatch implements AutoCloseable {
     private final VoterCalls calls;
     private final Set<BrokerId> apart;
     private final Set<BrokerId> asked = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("voter-histories").factory());
+    private final ScheduledExecutorService timer = Timers.named("voter-histories");
 
     /// The last term whose leader has been compared.
     private volatile long comparedTerm;

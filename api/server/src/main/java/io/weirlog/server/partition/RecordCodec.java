@@ -10,6 +10,7 @@ import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordHeader;
 import io.weirlog.record.RecordReader;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.Header;
 import io.weirlog.v1.Record;
@@ -131,7 +132,7 @@ public final class RecordCodec {
     private static ConsumedRecord decode(RecordReader reader) {
         var record = ConsumedRecord.newBuilder()
                 .setOffset(reader.offset())
-                .setTimestamp(timestamp(reader.timestampMillis()));
+                .setTimestamp(ProtoTimes.timestamp(reader.timestampMillis()));
         var key = reader.key();
         if (key != null) {
             record.setKey(bytes(key));
@@ -159,13 +160,6 @@ public final class RecordCodec {
         return UnsafeByteOperations.unsafeWrap(memory);
     }
 
-    public static Timestamp timestamp(long millis) {
-        return Timestamp.newBuilder()
-                .setSeconds(Math.floorDiv(millis, 1000L))
-                .setNanos((int) Math.floorMod(millis, 1000L) * 1_000_000)
-                .build();
-    }
-
     /// Whether a `long` of milliseconds can hold the time.
     public static boolean isPossible(Timestamp timestamp) {
         return Math.clamp(timestamp.getSeconds(), -SECONDS_MAX, SECONDS_MAX) == timestamp.getSeconds();
@@ -186,5 +180,17 @@ public final class RecordCodec {
             case COMPRESSION_LZ4 -> Optional.of(Compression.LZ4);
             case COMPRESSION_ZSTD -> Optional.of(Compression.ZSTD);
         };
+    }
+
+    /// Returns a copy that does not retain the batch's buffer.
+    public static ConsumedRecord copy(ConsumedRecord record) {
+        var copy = record.toBuilder();
+        if (record.hasKey()) {
+            copy.setKey(UnsafeByteOperations.unsafeWrap(record.getKey().toByteArray()));
+        }
+        if (record.hasValue()) {
+            copy.setValue(UnsafeByteOperations.unsafeWrap(record.getValue().toByteArray()));
+        }
+        return copy.build();
     }
 }

@@ -11,17 +11,17 @@ import java.util.Map;
 
 /// Translates a queue coordinator's refusals into errors for clients.
 public final class QueueProblems {
-    private static final long RETRY_MILLIS = 100;
-
     private QueueProblems() {}
 
     static Problem of(QueueReply.Refused refused, String queue) {
         var message = refused.message();
         return switch (refused.error()) {
             case COORDINATOR_LOADING ->
-                later(problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_COORDINATOR_LOADING, message, queue));
+                ServerProblems.retryable(
+                        problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_COORDINATOR_LOADING, message, queue));
             case BUSY ->
-                later(problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, message, queue));
+                ServerProblems.retryable(
+                        problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, message, queue));
             case MEMORY_EXHAUSTED ->
                 problem(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_OVERLOADED, message, queue);
             case INVALID_REQUEST ->
@@ -56,7 +56,7 @@ public final class QueueProblems {
     }
 
     public static Problem pendingReceipt(String queue) {
-        return later(problem(
+        return ServerProblems.retryable(problem(
                 Status.Code.FAILED_PRECONDITION,
                 ErrorReason.ERROR_REASON_TRANSACTION_IN_PROGRESS,
                 "an open transaction holds the job: try again when it has ended",
@@ -82,10 +82,6 @@ public final class QueueProblems {
         return ServerProblems.unsupported(
                 "queues need feature level %d, and the cluster is at %d: run weirlog cluster upgrade"
                         .formatted(Feature.QUEUES.since(), featureLevel));
-    }
-
-    private static Problem later(Problem problem) {
-        return Problems.retryAfterMillis(problem, RETRY_MILLIS);
     }
 
     private static Problem problem(Status.Code code, ErrorReason reason, String message, String queue) {

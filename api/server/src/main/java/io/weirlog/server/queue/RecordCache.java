@@ -1,8 +1,8 @@
 package io.weirlog.server.queue;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.ConsumedRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ final class RecordCache {
                 break;
             }
             size += more;
-            copies.add(copy(record));
+            copies.add(RecordCodec.copy(record));
         }
         synchronized (this) {
             var entry = new Entry(
@@ -98,17 +98,6 @@ final class RecordCache {
             }
             evict();
         }
-    }
-
-    private static ConsumedRecord copy(ConsumedRecord record) {
-        var copy = record.toBuilder();
-        if (record.hasKey()) {
-            copy.setKey(UnsafeByteOperations.unsafeWrap(record.getKey().toByteArray()));
-        }
-        if (record.hasValue()) {
-            copy.setValue(UnsafeByteOperations.unsafeWrap(record.getValue().toByteArray()));
-        }
-        return copy.build();
     }
 
     private void evict() {

@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 public final class RepairMessages {
     private RepairMessages() {}
 
-    static LogRef log(TopicPartition id) {
+    public static LogRef log(TopicPartition id) {
         return LogRef.newBuilder()
                 .setTopicId(Uuids.bytes(id.topicId()))
                 .setPartition(id.partition())

@@ -18,7 +18,6 @@ import io.weirlog.v1.MissingCause;
 import io.weirlog.v1.MissingRange;
 import io.weirlog.v1.RestoredPartition;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,7 +174,7 @@ final class PartitionCheck {
                 .mapToLong(ArchivedObject::latestTimestampMillis)
                 .filter(millis -> millis >= 0)
                 .max()
-                .ifPresent(millis -> result.setLatestTime(ProtoTimes.timestamp(Instant.ofEpochMilli(millis))));
+                .ifPresent(millis -> result.setLatestTime(ProtoTimes.timestamp(millis)));
         add(
                 result,
                 MissingCause.MISSING_CAUSE_EXPIRED,

@@ -1,6 +1,5 @@
 package io.weirlog.server.settings;
 
-import com.google.protobuf.Timestamp;
 import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.command.MetadataCommand.AlterSettings;
 import io.weirlog.metadata.command.RequestId;
@@ -18,7 +17,6 @@ import io.weirlog.v1.Setting;
 import io.weirlog.v1.SettingScope;
 import io.weirlog.v1.SettingSource;
 import io.weirlog.v1.StoredSetting;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -99,7 +97,7 @@ public final class SettingMessages {
                     .setValue(shown(name, layer.value()))
                     .setSource(source(layer.origin()));
             if (layer.origin() instanceof ConfigOrigin.Stored(var stored)) {
-                stored.expiryMillis().ifPresent(millis -> value.setExpireTime(time(millis)));
+                stored.expiryMillis().ifPresent(millis -> value.setExpireTime(ProtoTimes.timestamp(millis)));
             }
         }
         return setting.build();
@@ -119,16 +117,12 @@ public final class SettingMessages {
     private static StoredSetting stored(SettingImage setting) {
         var stored = StoredSetting.newBuilder().setKey(setting.key()).setValue(shown(setting.key(), setting.value()));
         setting.node().ifPresent(node -> stored.setNodeId(node.value()));
-        setting.expiryMillis().ifPresent(millis -> stored.setExpireTime(time(millis)));
+        setting.expiryMillis().ifPresent(millis -> stored.setExpireTime(ProtoTimes.timestamp(millis)));
         KeyRules.runTimeProblem(setting).ifPresent(stored::setIgnoredReason);
         return stored.build();
     }
 
     private static String shown(String key, String value) {
         return KeyRules.isHidden(key) ? "" : value;
-    }
-
-    private static Timestamp time(long millis) {
-        return ProtoTimes.timestamp(Instant.ofEpochMilli(millis));
     }
 }

@@ -6,13 +6,12 @@ import io.weirlog.internal.v1.BrokerServiceGrpc.BrokerServiceBlockingStub;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
 import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.LogOutline;
-import io.weirlog.internal.v1.LogRef;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.directory.DirectoryAdvice;
-import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.replication.RepairMessages;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.TopicArchiveStatus;
 import java.time.Duration;
@@ -105,18 +104,11 @@ public final class BrokerReports {
     static BrokerReport describe(
             NodeIdentity identity, BrokerServiceBlockingStub service, BrokerId broker, List<TopicPartition> logs) {
         var request = DescribeBrokerRequest.newBuilder().setCaller(identity.callerTo(broker));
-        logs.forEach(id -> request.addLogs(ref(id)));
+        logs.forEach(id -> request.addLogs(RepairMessages.log(id)));
         return report(broker, service.describeBroker(request.build()));
     }
 
     // The methods below convert reports to and from protobuf.
-
-    static LogRef ref(TopicPartition id) {
-        return LogRef.newBuilder()
-                .setTopicId(Uuids.bytes(id.topicId()))
-                .setPartition(id.partition())
-                .build();
-    }
 
     static DescribeBrokerResponse response(BrokerReport report) {
         var response = DescribeBrokerResponse.newBuilder()
@@ -133,14 +125,16 @@ public final class BrokerReports {
                         .setRemedy(one.remedy()));
         report.directoriesSince()
                 .forEach((text, since) -> response.putDirectoriesSinceMillis(text, since.toEpochMilli()));
-        report.replicas().forEach((id, replica) -> response.addReplicas(ReplicaReports.message(ref(id), replica)));
+        report.replicas()
+                .forEach(
+                        (id, replica) -> response.addReplicas(ReplicaReports.message(RepairMessages.log(id), replica)));
         report.logs().forEach((id, end) -> response.addLogs(outline(id, end)));
         return response.build();
     }
 
     static LogOutline outline(TopicPartition id, LogEnd end) {
         var log = LogOutline.newBuilder()
-                .setLog(ref(id))
+                .setLog(RepairMessages.log(id))
                 .setStartOffset(end.startOffset())
                 .setEndOffset(end.endOffset())
                 .setSyncedOffset(end.syncedOffset())

@@ -19,6 +19,7 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.replication.RepairMessages;
 import io.weirlog.server.request.ProblemException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,7 +62,7 @@ public record LogProbes(NodeIdentity identity, BrokerFanOut brokers) {
                 var end = ends.get(replica);
                 probes.computeIfAbsent(replica, _ -> new ArrayList<>())
                         .add(LogProbe.newBuilder()
-                                .setLog(BrokerReports.ref(id))
+                                .setLog(RepairMessages.log(id))
                                 .setLeaderEpoch(partition.leaderEpoch().value())
                                 .addAllOffsets(end == null ? List.of() : LogReview.probes(end, ends.values()))
                                 .build());

@@ -18,6 +18,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.replication.RepairMessages;
 import io.weirlog.server.request.ProblemException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -88,7 +89,7 @@ public record ReplicaDownloads(
                 .filter(partition -> partition.replicas().contains(broker))
                 .map(partition -> new TopicPartition(topic, partition.partition()))
                 .collect(Collectors.toMap(
-                        BrokerReports::ref, id -> image.archiveHead(id).orElseThrow()));
+                        RepairMessages::log, id -> image.archiveHead(id).orElseThrow()));
         var request = DescribeBrokerRequest.newBuilder()
                 .setCaller(identity.callerTo(broker))
                 .addAllLogs(heads.keySet())

@@ -17,6 +17,7 @@ import io.weirlog.server.archive.ArchiveUploader;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.BrokerFanOut;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.replication.RepairMessages;
 import io.weirlog.v1.UnflushedPartition;
 import java.time.Duration;
 import java.util.HashMap;
@@ -61,7 +62,7 @@ public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFan
         var leaders = new HashMap<LogRef, BrokerId>();
         var request = FlushUploadsRequest.newBuilder();
         for (var id : partitions) {
-            var log = BrokerReports.ref(id);
+            var log = RepairMessages.log(id);
             request.addLogs(log);
             image.partition(id).flatMap(PartitionImage::leader).ifPresent(leader -> leaders.put(log, leader));
         }
@@ -73,7 +74,7 @@ public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFan
                         .forEach(log -> reports.put(log.getLog(), log)));
         var now = topics.image();
         for (var id : partitions) {
-            var report = Optional.ofNullable(reports.get(BrokerReports.ref(id)));
+            var report = Optional.ofNullable(reports.get(RepairMessages.log(id)));
             progress.polled(id, report, head(now, id).map(ArchiveHead::end), polling.elapsedMillis());
             if (now.partition(id).isEmpty()) {
                 progress.giveUp(id);
@@ -121,7 +122,7 @@ public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFan
                     .completeOnTimeout(List.of(), ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                     .join()
                     .forEach(one -> response.addLogsBuilder()
-                            .setLog(BrokerReports.ref(one.partition()))
+                            .setLog(RepairMessages.log(one.partition()))
                             .setEndOffset(one.end().value())
                             .setObstacle(one.obstacle().orElse("")));
         });

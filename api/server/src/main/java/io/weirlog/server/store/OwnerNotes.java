@@ -24,8 +24,6 @@ import java.util.stream.Collectors;
 /// <folder>/owners/successor-<its metadata index>-<random>-<its folder>
 /// ```
 public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
-    public static final OwnerNotes NONE = new OwnerNotes(List.of(), List.of());
-
     private static final Pattern WRITER = Pattern.compile(".*/broker-(\\d{1,10})-(\\d{1,18})-([^-]+)-[0-9a-f]{8}");
     private static final Pattern SUCCESSOR = Pattern.compile(".*/successor-(\\d{1,18})-[0-9a-f]{8}-(.+)");
     private static final int DELETIONS_MAX = 100;

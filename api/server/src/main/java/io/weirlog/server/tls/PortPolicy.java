@@ -34,10 +34,6 @@ final class PortPolicy implements PortAdmission {
         return port;
     }
 
-    TlsMode mode() {
-        return mode;
-    }
-
     @Override
     public Optional<Runnable> admitPlaintext(SocketAddress peer) {
         return switch (mode) {

@@ -13,7 +13,7 @@ public final class LocalMarkers {
     private final Log log;
 
     /// A destination for markers: see [io.weirlog.replication.ReplicaManager] for records, and
-    /// [io.weirlog.server.grpc.group.GroupServices] for committed offsets.
+    /// [io.weirlog.server.group.TransactionEnds] for committed offsets.
     @FunctionalInterface
     public interface Log {
         CompletableFuture<MarkerAppendResult> appendMarker(

@@ -1,20 +1,15 @@
 package io.weirlog.server.transaction;
 
-import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.EndedTransaction;
-import io.weirlog.coordinator.transaction.Phase;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.group.GroupTopics;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.DescribeTransactionResponse;
 import io.weirlog.v1.Leader;
 import io.weirlog.v1.TransactionEnder;
 import io.weirlog.v1.TransactionState;
 import io.weirlog.v1.TransactionSummary;
-import java.util.Collection;
-import java.util.List;
 
 /// Converts the states of transactional ids into the contract's messages.
 final class TransactionResponses {
@@ -28,7 +23,7 @@ final class TransactionResponses {
                 .setProducerId(summary.producer().id())
                 .setProducerEpoch(summary.producer().epoch())
                 .setCoordinator(coordinator);
-        summary.beganMillis().ifPresent(millis -> message.setBeginTime(RecordCodec.timestamp(millis)));
+        summary.beganMillis().ifPresent(millis -> message.setBeginTime(ProtoTimes.timestamp(millis)));
         return message.build();
     }
 
@@ -38,19 +33,11 @@ final class TransactionResponses {
         var message = DescribeTransactionResponse.newBuilder()
                 .setSummary(summary(described.summary(), coordinator))
                 .setTimeout(ProtoTimes.duration(state.timeoutMillis()))
-                .addAllPartitions(GroupTopics.messages(partitions(state.phase()), image))
-                .setUsedTime(RecordCodec.timestamp(state.usedMillis()));
+                .addAllPartitions(GroupTopics.messages(state.phase().partitions(), image))
+                .setUsedTime(ProtoTimes.timestamp(state.usedMillis()));
         state.last().map(TransactionResponses::ender).ifPresent(message::setLastEndedBy);
         described.abortMillis().ifPresent(millis -> message.setAbortedWithin(ProtoTimes.duration(millis)));
         return message.build();
-    }
-
-    private static Collection<TopicPartition> partitions(Phase phase) {
-        return switch (phase) {
-            case Phase.Idle _ -> List.of();
-            case Phase.Open open -> open.partitions();
-            case Phase.Ending ending -> ending.partitions();
-        };
     }
 
     private static TransactionEnder ender(EndedTransaction end) {

@@ -1,6 +1,5 @@
 package io.weirlog.server.transaction;
 
-import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopicRules;
@@ -18,10 +17,5 @@ public final class TransactionsTopic {
 
     public static Optional<TopicImage> in(MetadataImage image) {
         return TOPIC.in(image);
-    }
-
-    /// Returns the partition that stores a transactional id.
-    public static TopicPartition partitionOf(String transactionalId, TopicImage topic) {
-        return CoordinatorTopic.partitionOf(transactionalId, topic);
     }
 }

@@ -9,6 +9,7 @@ import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.wire.Payload;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class ForgottenIds {
         var result = new CompletableFuture<AppendResult>();
         var command = new AppendCommand(
                 Payload.of(batch.build()), 1, Acks.ALL, Optional.empty(), deadlineNanos, result::complete);
-        coordinator.entries().partitions().append(TransactionsTopic.partitionOf(id, topic), command);
+        coordinator.entries().partitions().append(CoordinatorTopic.partitionOf(id, topic), command);
         assertInstanceOf(AppendResult.Appended.class, result.join());
     }
 }

@@ -4,6 +4,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.coordinator.Answer;
+import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.partition.OpenTransactions.Confirmation;
 import java.util.Optional;
 
@@ -13,7 +14,7 @@ public final class TransactionPort {
 
     /// Where a transactional id is kept; empty while there is no topic for transactions.
     public static Optional<TopicPartition> partitionOf(String transactionalId, MetadataImage image) {
-        return TransactionsTopic.in(image).map(topic -> TransactionsTopic.partitionOf(transactionalId, topic));
+        return TransactionsTopic.in(image).map(topic -> CoordinatorTopic.partitionOf(transactionalId, topic));
     }
 
     /// What the answer to `TransactionRequest.Confirm` is to the leader that has asked.

@@ -208,7 +208,7 @@ public final class ExplainApi {
     }
 
     private CompletableFuture<Explanation> transaction(String id) {
-        var home = TransactionsTopic.in(topics.image()).map(topic -> TransactionsTopic.partitionOf(id, topic));
+        var home = TransactionsTopic.in(topics.image()).map(topic -> CoordinatorTopic.partitionOf(id, topic));
         return coordinated(
                 coordinators.transaction(id),
                 transaction -> blocking(partitions(transaction))

@@ -14,7 +14,6 @@ import io.weirlog.v1.DescribeRecoveryResponse;
 import io.weirlog.v1.ExpiringTopic;
 import io.weirlog.v1.StopReason;
 import io.weirlog.v1.StoppedPartition;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
@@ -40,8 +39,7 @@ record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReport
                 .setResumeReason(RecoveryFinding.resumeReason(image, answers).orElse(""))
                 .setMetadataIndex(image.index());
         if (image.history().hasHadRecovery()) {
-            answer.setOpenTime(
-                    ProtoTimes.timestamp(Instant.ofEpochMilli(recovery.cause().atMillis())));
+            answer.setOpenTime(ProtoTimes.timestamp(recovery.cause().atMillis()));
         }
         recovery.adopted()
                 .topics()

@@ -17,7 +17,6 @@ import io.weirlog.v1.LoginResponse;
 import io.weirlog.v1.PasswordMechanism;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -79,7 +78,7 @@ public final class LoginCall implements StreamObserver<LoginRequest> {
             if (over.complete(null)) {
                 authorizer.loggedIn(client.provedToBe(done.get().user()));
                 answers.onNext(answer.setToken(session.token())
-                        .setExpireTime(ProtoTimes.timestamp(Instant.ofEpochMilli(millis)))
+                        .setExpireTime(ProtoTimes.timestamp(millis))
                         .build());
                 answers.onCompleted();
             }

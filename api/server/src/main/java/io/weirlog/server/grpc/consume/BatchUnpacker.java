@@ -1,11 +1,9 @@
 package io.weirlog.server.grpc.consume;
 
-import com.google.protobuf.ByteString;
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.RecordCodec;
-import io.weirlog.v1.ConsumedRecord;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -66,27 +64,11 @@ final class BatchUnpacker {
         try {
             var decoded = RecordCodec.decode(batches, aborted, firstOffset, endOffset, room, bytesMax);
             return Optional.of(new RecordCodec.Decoded(
-                    decoded.records().stream().map(BatchUnpacker::copy).toList(), decoded.whole()));
+                    decoded.records().stream().map(RecordCodec::copy).toList(), decoded.whole()));
         } catch (OutOfMemoryError e) {
             return Optional.empty(); // A small heap may have no place for it at the moment.
         } finally {
             large.release();
         }
-    }
-
-    /// Returns a copy that does not retain the batch's buffer.
-    private static ConsumedRecord copy(ConsumedRecord record) {
-        var copy = record.toBuilder();
-        if (record.hasKey()) {
-            copy.setKey(copy(record.getKey()));
-        }
-        if (record.hasValue()) {
-            copy.setValue(copy(record.getValue()));
-        }
-        return copy.build();
-    }
-
-    private static ByteString copy(ByteString bytes) {
-        return ByteString.copyFrom(bytes.asReadOnlyByteBuffer());
     }
 }

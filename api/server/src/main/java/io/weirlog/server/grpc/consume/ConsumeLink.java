@@ -228,7 +228,7 @@ final class ConsumeLink {
             assigned(response.getAssigned());
         } else if (response.hasEndOfPartition()) {
             var end = response.getEndOfPartition();
-            add(end.getAssignment(), new RemoteReading.Arrival.End(end.getNextOffset()));
+            add(end.getAssignment(), new RemoteReading.Arrival.End());
         } else if (response.hasProblem()) {
             var trouble = response.getProblem();
             add(trouble.getAssignment(), new RemoteReading.Arrival.Trouble(trouble.getProblem()));

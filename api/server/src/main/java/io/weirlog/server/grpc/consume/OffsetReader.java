@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.consume;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.OffsetQuery;
@@ -103,7 +104,7 @@ final class OffsetReader {
                     OffsetQuery.EarliestLocal _,
                     OffsetQuery.LatestArchived _,
                     OffsetQuery.EarliestPendingUpload _ -> {
-                found.timestampMillis().ifPresent(millis -> listed.setTimestamp(RecordCodec.timestamp(millis)));
+                found.timestampMillis().ifPresent(millis -> listed.setTimestamp(ProtoTimes.timestamp(millis)));
                 yield listed.setOffset(found.offset().value());
             }
         };
@@ -112,7 +113,7 @@ final class OffsetReader {
     private ListedOffset.Builder withBacklog(
             TopicPartition id, Offset offset, boolean counted, ListedOffset.Builder listed) {
         reads.backlog(id, offset.value(), counted).ifPresent(backlog -> {
-            backlog.firstMillis().ifPresent(millis -> listed.setTimestamp(RecordCodec.timestamp(millis)));
+            backlog.firstMillis().ifPresent(millis -> listed.setTimestamp(ProtoTimes.timestamp(millis)));
             if (counted) {
                 listed.setUnreadRecords(backlog.records());
             }

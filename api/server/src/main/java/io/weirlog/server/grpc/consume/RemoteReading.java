@@ -27,7 +27,7 @@ final class RemoteReading {
         record Batches(ReceivedPayload batches, AbortedBatches aborted, long nextOffset, long highWatermark)
                 implements Arrival {}
 
-        record End(long nextOffset) implements Arrival {}
+        record End() implements Arrival {}
 
         record Trouble(Problem problem) implements Arrival {}
     }

@@ -7,9 +7,7 @@ import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.internal.v1.LaggingGroup;
 import io.weirlog.metadata.MetadataClient;
-import io.weirlog.record.TransactionMarker;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.append.MarkerAppendResult;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
@@ -34,7 +32,6 @@ import io.weirlog.server.group.OffsetCommits;
 import io.weirlog.server.group.OffsetResets;
 import io.weirlog.server.group.OffsetsTopic;
 import io.weirlog.server.group.TransactionConfirmations;
-import io.weirlog.server.group.TransactionEnds;
 import io.weirlog.server.history.BrokerHistory;
 import io.weirlog.server.partition.OpenTransactions;
 import io.weirlog.server.partition.TopicLookup;
@@ -68,7 +65,6 @@ public final class GroupServices implements AutoCloseable {
     private final TransactionConfirmations confirmations;
     private final LocalGroups local;
     private final CoordinatorCalls<GroupRequest, GroupReply> calls;
-    private final TransactionEnds ends;
     private final GroupListing listing;
     private final GroupLags lags;
     private final LaggingGroups lagging = new LaggingGroups();
@@ -100,7 +96,6 @@ public final class GroupServices implements AutoCloseable {
         var creation = new TopicCreation(OffsetsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.confirmations = new TransactionConfirmations(transactions, topics, creation::attempt);
         this.local = new LocalGroups(coordinators, creation::attempt, confirmations);
-        this.ends = new TransactionEnds(coordinators, topics);
         this.calls =
                 new CoordinatorCalls<>(topics, coordinators, creation, remote.relay(), RelayedRpc.GROUPS, executor);
         this.listing = new GroupListing(topics, coordinators, remote.relay());
@@ -153,16 +148,6 @@ public final class GroupServices implements AutoCloseable {
 
     /// The dependencies that reach other brokers.
     public record Remote(Relay relay, LogEnds ends) {}
-
-    /// Ends a producer's transaction in a partition of `__offsets` that this broker coordinates, which commits or drops
-    /// its offsets. Works like [ReplicaManager#appendMarker], but reports success as `AlreadyWritten`.
-    ///
-    /// @param epochRises does not matter here: the marker has the number of its transaction
-    /// @param deadlineNanos on the clock of [System#nanoTime]
-    public CompletableFuture<MarkerAppendResult> endOffsets(
-            int partition, TransactionMarker marker, boolean epochRises, long deadlineNanos) {
-        return ends.end(partition, marker, deadlineNanos);
-    }
 
     /// Returns this broker's coordinators, which follow the partition leadership in the metadata.
     public Coordinators<GroupRequest, GroupReply> coordinators() {

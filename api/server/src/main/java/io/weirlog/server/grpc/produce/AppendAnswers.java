@@ -5,9 +5,9 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.AppendProblems;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.AppendFailure;
 import io.weirlog.v1.AppendOutcome;
@@ -73,7 +73,7 @@ final class AppendAnswers {
         var appended = Appended.newBuilder()
                 .setRecordCount(result.recordCount())
                 .setLeaderEpoch(result.epoch().value())
-                .setAppendTime(RecordCodec.timestamp(result.appendTimeMillis()))
+                .setAppendTime(ProtoTimes.timestamp(result.appendTimeMillis()))
                 .setAcknowledgedBy(result.acknowledgedBy())
                 .setDurability(durability(result.durability()));
         if (result.acknowledgedBy() > 0) {
@@ -90,7 +90,7 @@ final class AppendAnswers {
                 .setDurability(durability(result.durability()));
         result.first().ifPresent(first -> {
             appended.setLeaderEpoch(first.epoch().value())
-                    .setAppendTime(RecordCodec.timestamp(first.appendTimeMillis()));
+                    .setAppendTime(ProtoTimes.timestamp(first.appendTimeMillis()));
             if (result.acknowledgedBy() > 0) {
                 appended.setBaseOffset(first.baseOffset().value());
             }

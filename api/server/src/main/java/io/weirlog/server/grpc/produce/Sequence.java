@@ -1,12 +1,11 @@
 package io.weirlog.server.grpc.produce;
 
+import com.google.common.hash.Hashing;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.v1.ProducerSequence;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 
 /// The place of plain records in their producer's sequence.
@@ -46,12 +45,9 @@ record Sequence(long producerId, short epoch, int base) {
     /// Hashes a client id to one of 2⁶² producer ids above the sequentially assigned range. A collision between two
     /// names in use is practically impossible.
     private static long idOf(String clientId) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256").digest(clientId.getBytes(StandardCharsets.UTF_8));
-            var hash = ByteBuffer.wrap(digest).getLong();
-            return MetadataLimits.PRODUCER_IDS_END | (hash & (MetadataLimits.PRODUCER_IDS_END - 1));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        var digest =
+                Hashing.sha256().hashString(clientId, StandardCharsets.UTF_8).asBytes();
+        var hash = ByteBuffer.wrap(digest).getLong();
+        return MetadataLimits.PRODUCER_IDS_END | (hash & (MetadataLimits.PRODUCER_IDS_END - 1));
     }
 }

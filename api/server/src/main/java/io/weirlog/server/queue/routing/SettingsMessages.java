@@ -199,9 +199,9 @@ public final class SettingsMessages {
             case Start.Earliest() -> position.setEarliest(StartPosition.Earliest.getDefaultInstance());
             case Start.Latest() -> position.setLatest(StartPosition.Latest.getDefaultInstance());
             case Start.At(var offset) -> position.setOffset(offset.value());
-            case Start.Time(var millis) -> position.setTimestamp(RecordCodec.timestamp(millis));
+            case Start.Time(var millis) -> position.setTimestamp(ProtoTimes.timestamp(millis));
             case Start.Ago(var millis) ->
-                position.setTimestamp(RecordCodec.timestamp(System.currentTimeMillis() - millis));
+                position.setTimestamp(ProtoTimes.timestamp(System.currentTimeMillis() - millis));
         }
         return position.build();
     }
