@@ -36,6 +36,8 @@ final class ObjectSearch {
     private final Map<String, Manifest.Page> unreadablePages = new TreeMap<>();
     /// The listed objects whose offsets are unknown.
     private final List<ObjectStore.Entry> undescribed = new ArrayList<>();
+    /// The keys of the listed manifests, and of the lost one.
+    private final Set<String> manifestKeys = new HashSet<>();
     /// The latest readable manifest that is not after the lost one, and the end of what was committed before it.
     private Manifest predecessor = Manifest.EMPTY;
 
@@ -58,6 +60,9 @@ final class ObjectSearch {
         this.folder = ArchiveKey.folderOf(manifestKey);
         this.versionMax = version(manifestKey);
         this.nowMillis = nowMillis;
+        ArchiveKey.parse(manifestKey)
+                .filter(name -> name.kind() == ArchiveKey.Kind.MANIFEST)
+                .ifPresent(_ -> manifestKeys.add(manifestKey));
         search(folder, versionMax);
         described.forEach((key, entry) -> {
             if (!key.startsWith(folder)) {
@@ -81,11 +86,39 @@ final class ObjectSearch {
                 .filter(page -> mayBeListed(page.key()) && !hasDigestOf(page, entries))
                 .toList();
         boolean isGapless = entries.stream().noneMatch(entry -> entry.object().isGap());
+        var repeated = repeatedVersions();
         return entries.stream()
                 .filter(entry -> absent.stream().anyMatch(other -> mayReplace(other, entry.object()))
+                        || (mayBeAbandoned(entry.object())
+                                && repeated.contains(version(entry.object().key())))
                         || differing.stream().anyMatch(page -> mayListOther(page, entry.object()))
                         || undescribed.stream().anyMatch(other -> mayBeTwin(other, entry.object(), isGapless)))
                 .toList();
+    }
+
+    /// Returns the versions that may have had several attempts: those with two manifests, or with an object whose end
+    /// an earlier one has too. The committed twin of any of their objects may be hidden without a trace.
+    private Set<Long> repeatedVersions() {
+        var repeated = new HashSet<Long>();
+        var withManifest = new HashSet<Long>();
+        for (var key : manifestKeys) {
+            if (mayBeListed(key) && !withManifest.add(version(key))) {
+                repeated.add(version(key));
+            }
+        }
+        var ascending = new ArrayList<>(found.values());
+        ascending.sort(Comparator.comparingLong(Candidate::version));
+        var ends = new HashSet<Offset>();
+        for (var one : ascending) {
+            if (mayBeListed(one.object().key()) && !ends.add(one.object().end())) {
+                repeated.add(one.version());
+            }
+        }
+        return repeated;
+    }
+
+    private boolean mayBeAbandoned(ArchivedObject object) {
+        return mayBeListed(object.key()) && !committed.contains(object.key());
     }
 
     private boolean mayBeListed(String key) {
@@ -124,7 +157,9 @@ final class ObjectSearch {
     private boolean mayReplace(ArchivedObject other, ArchivedObject object) {
         return !object.isGap()
                 && other.offsets().overlaps(object.offsets())
-                && (!object.key().startsWith(folder) || version(other.key()) >= version(object.key()));
+                && (!object.key().startsWith(folder)
+                        || mayBeAbandoned(object)
+                        || version(other.key()) >= version(object.key()));
     }
 
     /// Adds the partition's objects in the folders of other clusters, where a restored topic has its older records.
@@ -154,6 +189,7 @@ final class ObjectSearch {
         var listed = new ArrayList<ObjectStore.Entry>();
         store.forEachPage(searched, page -> listed.addAll(page.objects()));
         var manifests = ofKind(listed, ArchiveKey.Kind.MANIFEST);
+        manifests.forEach(manifest -> manifestKeys.add(manifest.key()));
         int earlier = (int)
                 manifests.stream().filter(one -> version(one.key()) <= latest).count();
         for (var manifest : manifests.subList(

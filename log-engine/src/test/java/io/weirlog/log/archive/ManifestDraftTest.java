@@ -137,6 +137,30 @@ class ManifestDraftTest {
         assertFalse(written(open(head)).contains(replaced));
     }
 
+    /// Either the manifest of the abandoned attempt shows that there were two, or its other object does.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAbandonedUploadIsCopiedIfTheCommittedOneIsHiddenWithItsManifest(boolean hasManifest) throws Exception {
+        var twin = archive.put(7, "v");
+        if (hasManifest) {
+            var abandoned = new Manifest(List.of(), List.of(new Manifest.Entry(twin, 0)), List.of());
+            store.objects().put(archive.newKey(ArchiveKey.Kind.MANIFEST), ManifestCodec.encode(abandoned));
+        } else {
+            var _ = archive.put(6, "v");
+        }
+        store.delete(archive.objects.getLast().key());
+
+        assertFalse(written(open(archive.commitAndLoseManifest())).contains(twin));
+    }
+
+    @Test
+    void anAbandonedRepairIsCopiedIfTheOriginalIsHidden() throws Exception {
+        var abandoned = archive.put(1, "v");
+        store.delete(archive.objects.get(1).key());
+
+        assertFalse(written(open(archive.commitAndLoseManifest())).contains(abandoned));
+    }
+
     @Test
     void backupsOfACompactedTopicAreNotMixed() throws Exception {
         var head = archive.commitAndLoseManifest();
