@@ -117,6 +117,7 @@ final class HealPlanner {
         return partition.addingReplicas().stream()
                 .filter(broker -> gone.contains(broker)
                         ? partition.eligibleLeaderReplicas().contains(broker)
+                                || survey.needsAddedReplicas(id, partition)
                         : isAbsent(broker))
                 .findAny()
                 .map(_ -> Obstacle.ADDED_REPLICA_AWAY);

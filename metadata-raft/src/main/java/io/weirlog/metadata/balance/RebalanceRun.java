@@ -132,9 +132,18 @@ final class RebalanceRun {
             inFlight.forEach(move -> MoveQueue.obstacle(now, move).ifPresent(why -> obstacles.put(move, why)));
             obstacles.values().stream().findFirst().ifPresent(why -> note = "waiting: " + why);
             obstructed.update(obstacles.keySet(), now.millis());
-            var hopeless = obstructed.since(now.millis() - now.settings().patienceMillis());
+            var hopeless = obstructed.since(now.millis() - now.settings().patienceMillis()).stream()
+                    .filter(move -> !mayHaveLastGoodCopy(move))
+                    .toList();
             hopeless.forEach(move -> replan(obstacles.getOrDefault(move, "")));
             return inFlight.removeAll(hopeless);
+        }
+
+        private boolean mayHaveLastGoodCopy(Move move) {
+            return now.image()
+                    .partition(move.partition())
+                    .filter(partition -> now.survey().needsAddedReplicas(move.partition(), partition))
+                    .isPresent();
         }
 
         void followRoles() {
@@ -278,6 +287,11 @@ final class RebalanceRun {
         }
 
         RebalanceImage result() {
+            // The end of a rebalance would cancel its moves.
+            inFlight.stream().filter(this::mayHaveLastGoodCopy).findFirst().ifPresent(move -> {
+                state = rebalance.state();
+                note = "waiting for the repair of " + MoveQueue.name(now.image(), move);
+            });
             var sent = MoveQueue.bySender(now.image(), inFlight, Move::sizeBytes);
             pace.follow(done.moves(), sent.values().stream().reduce(disks.largestBytes(), Math::max));
             var written = MoveQueue.bySender(now.image(), inFlight, Move::writtenBytesPerSecond);

@@ -2,11 +2,15 @@ package io.weirlog.metadata.balance;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.image.PartitionImage;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// The measurements of the brokers that have answered.
 public record Survey(Map<BrokerId, Report> reports) {
@@ -16,13 +20,15 @@ public record Survey(Map<BrokerId, Report> reports) {
     /// @param recentMicros the 99th percentile of appends in the last seconds; empty if there were too few
     /// @param usualMicros its median over the last minute
     /// @param moveBytesPerSecond the configured rate of moves; empty means no limit
+    /// @param damaged the replicas that wait for a repair
     public record Report(
             List<Disk> disks,
             Map<TopicPartition, Replica> replicas,
             Map<TopicPartition, Traffic> traffic,
             OptionalLong recentMicros,
             OptionalLong usualMicros,
-            OptionalLong moveBytesPerSecond) {}
+            OptionalLong moveBytesPerSecond,
+            Set<TopicPartition> damaged) {}
 
     /// A data directory.
     ///
@@ -81,6 +87,17 @@ public record Survey(Map<BrokerId, Report> reports) {
                 .filter(replica -> disks(broker).stream()
                         .noneMatch(disk -> disk.path().equals(replica.disk()) && (disk.failed() || disk.late())))
                 .isPresent();
+    }
+
+    /// Whether a replica that a move has added may have the last good copy of a damaged batch (L3). A cancel or a new
+    /// target would drop it. The move's completion is safe, because an added replica validates all that it copies.
+    boolean needsAddedReplicas(TopicPartition id, PartitionImage partition) {
+        var byDamage = partition.settledReplicas().stream()
+                .filter(reports::containsKey)
+                .collect(Collectors.partitioningBy(
+                        broker -> of(broker).orElseThrow().damaged().contains(id)));
+        return !byDamage.getOrDefault(true, List.of()).isEmpty()
+                && Collections.disjoint(byDamage.getOrDefault(false, List.of()), partition.inSyncReplicas());
     }
 
     /// Returns the highest value of any broker.

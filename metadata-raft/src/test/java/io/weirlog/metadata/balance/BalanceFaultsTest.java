@@ -69,6 +69,22 @@ class BalanceFaultsTest {
     }
 
     @Test
+    void aMoveIsNotGivenUpWhileItsCopyMayBeTheLastGoodOne() {
+        var cluster = new ModelCluster(0, 3, 1);
+        cluster.copyPercent = 0;
+        cluster.start(1);
+        cluster.run(2);
+        cluster.damaged.addAll(List.of(1, 2, 3));
+        cluster.setAlive(4, false);
+        cluster.run(10 * ModelCluster.DEAD_SECONDS);
+        assertEquals(List.of(30, 30, 30, 16), cluster.replicas());
+
+        cluster.damaged.remove(2);
+        assertEquals(State.FAILED, cluster.finish().state());
+        assertEquals(List.of(30, 30, 30, 0), cluster.replicas());
+    }
+
+    @Test
     void slowedCopiesThatNeverCatchUpGetTheFullRate() {
         var cluster = new ModelCluster(0, 3, 1);
         cluster.copyPercent = 0;

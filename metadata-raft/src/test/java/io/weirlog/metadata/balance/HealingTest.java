@@ -166,6 +166,20 @@ class HealingTest {
     }
 
     @Test
+    void anAddedReplicaStaysWhileItMayHaveTheLastGoodCopy() {
+        var cluster = paused(2);
+        cluster.copyPercent = 0;
+        reassignFirst(cluster, 2, 3, 4);
+        cluster.damaged.addAll(List.of(1, 2, 3));
+        kill(cluster, 4);
+        assertEquals(List.of(30, 30, 30, 1, 0), cluster.replicas());
+
+        cluster.damaged.remove(2);
+        cluster.run(TIMEOUT);
+        assertEquals(0, cluster.replicas().get(3));
+    }
+
+    @Test
     void aPartitionThatChangedDuringTheSurveyIsLeftOut() {
         var cluster = paused(1);
         cluster.setAlive(1, false);

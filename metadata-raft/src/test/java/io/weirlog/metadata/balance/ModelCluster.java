@@ -57,6 +57,8 @@ final class ModelCluster {
     final Set<ReplicaId> lagging = new HashSet<>();
     /// The brokers whose disk hangs.
     final Set<Integer> late = new HashSet<>();
+    /// The brokers whose replicas all wait for a repair.
+    final Set<Integer> damaged = new HashSet<>();
 
     final List<ReplicaMove> healed = new ArrayList<>();
 
@@ -241,7 +243,8 @@ final class ModelCluster {
                                 replicas.keySet().stream().collect(Collectors.toMap(id -> id, _ -> trafficPerReplica)),
                                 latencyMicros,
                                 latencyMicros,
-                                OptionalLong.of(RATE)));
+                                OptionalLong.of(RATE),
+                                damaged.contains(broker.id().value()) ? replicas.keySet() : Set.of()));
             }
         }
         return new Survey(reports);

@@ -78,7 +78,10 @@ public final class BalanceCalls {
                 traffic,
                 positive(load.getRecentMicros()),
                 positive(load.getUsualMicros()),
-                positive(load.getMoveBytesPerSecond()));
+                positive(load.getMoveBytesPerSecond()),
+                load.getDamagedList().stream()
+                        .flatMap(replica -> Uuids.partition(replica.getTopicId(), replica.getPartition()).stream())
+                        .collect(Collectors.toSet()));
     }
 
     private static OptionalLong positive(long value) {

@@ -87,6 +87,11 @@ public final class LocalLoad implements AutoCloseable {
         latencies.usualMicros().ifPresent(report::setUsualMicros);
         config.current().logs().reassignmentBytesPerSecond().ifPresent(report::setMoveBytesPerSecond);
         var disks = addDisks(report);
+        for (var id : partitions.hosted().ids()) {
+            if (!partitions.repairs().damage(id).isEmpty()) {
+                report.addDamagedBuilder().setTopicId(Uuids.bytes(id.topicId())).setPartition(id.partition());
+            }
+        }
         if (details) {
             for (var id : partitions.hosted().ids()) {
                 partitions
