@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.v1.AlterReassignmentsRequest;
@@ -26,6 +27,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -146,12 +148,17 @@ class ReassignmentTest {
                     .toString()
                     .contains("offsets 0 to 0"));
 
+            var request =
+                    AlterReassignmentsRequest.newBuilder().setRequestId(ByteString.copyFromUtf8("one id, repeated"));
+            request.addMovesBuilder().setTopic("orders").getTargetBuilder().addBrokerIds(1);
+            Supplier<MoveResult> shrink = () ->
+                    cluster.node(3).admin().alterReassignments(request.build()).getResults(0);
             assertEquals(
                     ErrorReason.ERROR_REASON_WOULD_LOSE_RECORDS,
-                    move(cluster, "orders", true, 1).getProblem().getReason());
+                    shrink.get().getProblem().getReason());
 
             cluster.start(2);
-            await(() -> !move(cluster, "orders", true, 1).hasProblem());
+            await(() -> !shrink.get().hasProblem());
             assertEquals(List.of(1), describe(cluster, "orders").getReplicasList());
             assertEquals(damaged == 2, cluster.node(1).fetch("orders", 0, 0).hasProblem());
         }

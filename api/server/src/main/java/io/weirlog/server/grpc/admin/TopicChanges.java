@@ -37,6 +37,7 @@ import io.weirlog.v1.ElectionOutcome;
 import io.weirlog.v1.MoveResult;
 import io.weirlog.v1.PartitionMove;
 import io.weirlog.v1.Replicas;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -209,13 +210,20 @@ final class TopicChanges {
                 .thenComposeAsync(refusals -> reassign(requestId, request, moves, refusals), call);
     }
 
+    /// A repeated request may meet other damage. The remembered results would then belong to other moves.
+    private static RequestId idOfPart(RequestId whole, List<ReplicaMove> part) {
+        var name = whole + " " + part.stream().map(ReplicaMove::partition).toList();
+        return new RequestId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)), whole.owner());
+    }
+
     private CompletableFuture<AlterReassignmentsResponse> reassign(
             RequestId requestId,
             AlterReassignmentsRequest request,
             List<ReplicaMove> moves,
             Map<ReplicaMove, ItemResult> refusals) {
         var allowed = moves.stream().filter(move -> !refusals.containsKey(move)).toList();
-        var command = new MetadataCommand.AlterReassignments(requestId, allowed, request.getOnlySettled());
+        var command = new MetadataCommand.AlterReassignments(
+                refusals.isEmpty() ? requestId : idOfPart(requestId, allowed), allowed, request.getOnlySettled());
         return requests.propose(command, MetadataReply.Batch.class, "", batch -> {
             var answer = AlterReassignmentsResponse.newBuilder().setMetadataIndex(batch.index());
             var decided = batch.results().iterator();
