@@ -15,8 +15,10 @@ import io.weirlog.server.status.OpenFileLimit;
 import io.weirlog.server.status.Vitals;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.ProductionCheck;
+import io.weirlog.v1.TopicArchiveStatus;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -88,14 +90,38 @@ public final class ProductionChecks {
                         remedy)
                 .failIf(racks > 0 && racks < COPIES_MIN, count, remedy)
                 .failFor(
-                        topicsWith((_, one) -> racks >= COPIES_MIN
-                                && racksOf(one.settledReplicas())
-                                        < Math.min(
-                                                COPIES_MIN,
-                                                one.settledReplicas().size())),
+                        racks < COPIES_MIN ? List.of() : topicsInFewRacks(),
                         "Topics in too few racks",
                         "Move their replicas with `weirlog topic reassign`.")
+                .failFor(
+                        racksThatTheQuorumNeeds(),
+                        "Racks whose loss leaves no majority of the controllers",
+                        "Spread the controllers over three racks: see docs/controllers.md.")
                 .orPass(count);
+    }
+
+    /// Internal topics count too, because nothing moves their replicas when brokers get racks.
+    private List<String> topicsInFewRacks() {
+        return image.topics().stream()
+                .filter(topic ->
+                        InternalTopics.isInternal(topic.name(), image.featureLevel()) || seesTopic.test(topic.name()))
+                .filter(topic -> topic.partitions().stream()
+                        .map(PartitionImage::settledReplicas)
+                        .anyMatch(replicas -> racksOf(replicas) < Math.min(COPIES_MIN, replicas.size())))
+                .map(TopicImage::name)
+                .toList();
+    }
+
+    /// Only controllers that are also brokers have a known rack.
+    private List<String> racksThatTheQuorumNeeds() {
+        var voters = snapshot.voters().map(Voters::all).orElse(List.of());
+        var racks = voters.stream()
+                .flatMap(id -> image.broker(new BrokerId(id)).flatMap(BrokerImage::rack).stream())
+                .toList();
+        return racks.stream()
+                .distinct()
+                .filter(rack -> 2 * Collections.frequency(racks, rack) >= voters.size())
+                .toList();
     }
 
     private long racksOf(List<BrokerId> ids) {
@@ -206,12 +232,15 @@ public final class ProductionChecks {
         long atRisk = snapshot.answers().archiveStores().stream()
                 .mapToLong(BrokerArchiveStatus::getAtRiskRecords)
                 .sum();
+        long givenUp = statuses.values().stream()
+                .mapToLong(TopicArchiveStatus::getGivenUpRecords)
+                .sum();
         var others = topics.stream()
                 .filter(topic -> !ArchiveReporter.isArchived(topic))
                 .map(TopicImage::name)
                 .toList();
         return result.orPass("The archive was verified " + FindingTexts.time(Duration.ofMillis(ageMillis))
-                + " ago. A restore would lack at most " + FindingTexts.count(atRisk, "record")
+                + " ago. A restore would lack at most " + FindingTexts.count(atRisk + givenUp, "record")
                 + (others.isEmpty() ? "." : ", and all of these topics: " + FindingTexts.names(others) + "."));
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.server.explain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
@@ -45,6 +46,8 @@ class ProductionChecksTest {
             TopicArchiveStatus.newBuilder().setTopic("orders").setVerifiedPartitions(1);
     private NodeReport node = new NodeReport("0.4.0", Optional.of(TlsMode.ON), Map.of(), "", "on", false);
     private List<String> racks = List.of("a", "b", "c");
+    private List<Integer> voters = List.of(1, 2, 3);
+    private List<Integer> offsetsReplicas = List.of(1, 2, 3);
     private long used;
     private long limit = GIB;
 
@@ -80,6 +83,30 @@ class ProductionChecksTest {
     }
 
     @Test
+    void internalTopicsNeedThreeRacksToo() {
+        racks = List.of("a", "b", "c", "a");
+        assertEquals(Map.of(), unmet());
+        offsetsReplicas = List.of(1, 2, 4);
+        assertEquals(Map.of(FAIL, "racks"), unmet());
+    }
+
+    @Test
+    void aMajorityOfVotersMustSurviveEachRack() {
+        racks = List.of("a", "b", "c", "a", "b");
+        voters = List.of(1, 2, 3, 4, 5);
+        assertEquals(Map.of(), unmet());
+        voters = List.of(1, 2, 3, 4);
+        assertEquals(Map.of(FAIL, "racks"), unmet());
+    }
+
+    @Test
+    void aRestoreLacksTheRecordsThatWereGivenUp() {
+        archive.setGivenUpRecords(7);
+        var message = checks().getLast().getMessage();
+        assertTrue(message.endsWith("would lack at most 7 records."), message);
+    }
+
+    @Test
     void limitsMustBeKnownAndLeaveRoom() {
         used = GIB - 1;
         assertEquals(Map.of(FAIL, "heap open-files"), unmet());
@@ -95,20 +122,17 @@ class ProductionChecksTest {
         assertEquals(Map.of(FAIL, "backup"), unmet());
     }
 
-    private Map<ProductionStatus, String> unmet() {
+    private List<ProductionCheck> checks() {
         var ids = IntStream.rangeClosed(1, racks.size()).mapToObj(BrokerId::new).toList();
         var events = new ArrayList<MetadataEvent>();
         ids.forEach(id -> events.add(new MetadataEvent.BrokerRegistered(broker(id))));
-        var replicas = ids.subList(0, 3);
-        events.add(new MetadataEvent.TopicCreated(new TopicImage(
-                "orders",
-                new TopicId(new UUID(1, 1)),
-                List.of(new PartitionImage(0, replicas, replicas, Optional.of(ids.getFirst()), new LeaderEpoch(0), 0)),
-                Map.of("min.insync.replicas", "2", "remote.storage.enable", "true"))));
+        events.add(created(
+                "orders", List.of(1, 2, 3), Map.of("min.insync.replicas", "2", "remote.storage.enable", "true")));
+        events.add(created("__offsets", offsetsReplicas, Map.of()));
         var snapshot = new Snapshot(
                 MetadataImage.of(MetadataState.EMPTY.followed(1, events)),
                 true,
-                Optional.of(new Voters(List.of(1, 2, 3), List.of())),
+                Optional.of(new Voters(voters, List.of())),
                 new BrokerReports.Answers(ids.stream().map(this::report).toList(), List.of()),
                 Map.of(),
                 TroubleTimes.Known.NOTHING,
@@ -116,8 +140,18 @@ class ProductionChecksTest {
                 ids.stream().collect(Collectors.toMap(id -> id, _ -> node)),
                 List.of(),
                 Map.of());
-        var checks = new ProductionChecks(snapshot, _ -> true, true).run(_ -> 1);
-        return checks.stream()
+        return new ProductionChecks(snapshot, _ -> true, true).run(_ -> 1);
+    }
+
+    private static MetadataEvent created(String name, List<Integer> brokers, Map<String, String> configs) {
+        var ids = brokers.stream().map(BrokerId::new).toList();
+        var partition = new PartitionImage(0, ids, ids, Optional.of(ids.getFirst()), new LeaderEpoch(0), 0);
+        return new MetadataEvent.TopicCreated(
+                new TopicImage(name, new TopicId(new UUID(1, name.hashCode())), List.of(partition), configs));
+    }
+
+    private Map<ProductionStatus, String> unmet() {
+        return checks().stream()
                 .filter(check -> check.getStatus() != ProductionStatus.PRODUCTION_STATUS_PASS)
                 .collect(Collectors.toMap(
                         ProductionCheck::getStatus, ProductionCheck::getName, (one, other) -> one + " " + other));
