@@ -35,6 +35,8 @@ class FirstPagesTest {
             commands.addAll(Repository.shellCommands(page));
         }
         assertTrue(commands.remove("sudo /opt/weirlog-OLDER/install"), "TarballTest runs it");
+        // These need systemd or Kubernetes, and no test runs them.
+        commands.removeIf(command -> command.matches("(sudo systemctl|helm|kubectl) .*"));
         assertTrue(commands.size() > 15, commands::toString);
         // Other programs could change the machine that runs this test.
         commands.forEach(command -> assertTrue(command.matches("(printf .*\\| )?weirlog .*"), command));
