@@ -8,6 +8,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.Commands;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.codec.SnapshotCodec;
+import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,23 @@ class HistoryRulesTest extends RecoveryScenario {
         assertTrue(mayBeReplaced.getAsBoolean());
         review(log(1, 5, 1, 60, 0, 30), log(2, 5, 0, 30));
         assertFalse(mayBeReplaced.getAsBoolean());
+    }
+
+    @Test
+    void aRecoveryOutlastsTheComparisonOfATieredPartitionsLogs() {
+        cluster.accepted(new MetadataCommand.AlterArchive(Commands.request(), new ArchiveRequest.Claim("own")));
+        cluster.accepted(new MetadataCommand.AlterTopicConfigs(
+                Commands.request(), new TopicRef.ByName("t"), Map.of("remote.storage.enable", "true"), Set.of()));
+        secondBrokerReturnsFromAnotherHistory();
+        report(3, false);
+        BooleanSupplier mayEnd =
+                () -> !after(image(), command(new HistoryRequest.End())).isRecovering();
+        assertFalse(mayEnd.getAsBoolean(), "the log of broker 2 may still lead");
+        cluster.fence(2);
+        assertTrue(mayEnd.getAsBoolean(), "broker 2 may never return");
+        cluster.unfence(2);
+        review(log(1, 5, 1, 60, 0, 30), log(2, 5, 0, 30));
+        assertTrue(mayEnd.getAsBoolean());
     }
 
     @Test
