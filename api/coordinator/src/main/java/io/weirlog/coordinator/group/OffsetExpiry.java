@@ -40,7 +40,9 @@ final class OffsetExpiry {
 
     void begin(Moment now) {
         nextCheckMillis = now.monotonicMillis() + config.expiryCheckMillis();
-        calmUntilMillis = now.monotonicMillis();
+        // This broker's clock may be ahead of the former coordinator's. A short retention shortens the pause.
+        calmUntilMillis =
+                now.monotonicMillis() + Math.min(GroupConfig.EXPIRY_CALM_MILLIS, config.offsetsRetentionMillis() / 10);
         wallAheadMillis = now.wallMillis() - now.monotonicMillis();
     }
 

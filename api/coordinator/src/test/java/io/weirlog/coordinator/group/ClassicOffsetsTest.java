@@ -216,7 +216,7 @@ class ClassicOffsetsTest {
         bench.machine.stepWallClock(2 * GroupConfig.DEFAULT.offsetsRetentionMillis());
         bench.machine.failOver();
         bench.beat("a", 1);
-        bench.pass(1_000_000, 1, "a");
+        bench.pass(4_000_000, 1, "a");
         assertEquals(Map.of(0, 5L), bench.machine.committed());
         bench.machine.pass(3_600_000);
         assertEquals(Map.of(0, 5L), bench.machine.committed(), "the group is empty since a moment ago");

@@ -315,6 +315,17 @@ class GroupMachineTest {
     }
 
     @Test
+    void aNewCoordinatorWhoseClockIsAheadKeepsOffsetsForAnHour() {
+        bench.result(commit(Optional.empty(), orders(0), 5, ""));
+        bench.stepWallClock(10 * GroupConfig.DEFAULT.offsetsRetentionMillis());
+        bench.failOver();
+        bench.pass(3_599_000);
+        assertEquals(Map.of(0, 5L), bench.committed());
+        bench.pass(600_000);
+        assertEquals(Map.of(), bench.committed());
+    }
+
+    @Test
     void theNextCoordinatorGoesOnWhereTheLastOneWas() {
         var a = bench.settle(bench.join("a"));
         bench.join("b");
