@@ -52,13 +52,25 @@ public final class SourceRecords implements AutoCloseable {
                 }
             }
         } catch (OffsetOutOfRangeException gone) {
-            // Retention has deleted these records meanwhile, so continue at the new log start.
-            consumer.seekToBeginning(List.of(partition));
+            skipDeleted(gone.offsetOutOfRangePartitions().getOrDefault(partition, end));
             return next();
         } catch (KafkaException e) {
             throw SourceException.of("cannot read " + partition, e);
         }
         return Optional.ofNullable(records.poll());
+    }
+
+    /// Continues at the log's start if retention has moved it past the position. Otherwise the log has lost its end.
+    private void skipDeleted(long missing) {
+        try {
+            consumer.seekToBeginning(List.of(partition));
+            if (consumer.position(partition) <= missing) {
+                throw new SourceException("Kafka: " + partition + " was truncated before offset " + missing
+                        + ", and it should go up to " + end);
+            }
+        } catch (KafkaException e) {
+            throw SourceException.of("cannot read " + partition, e);
+        }
     }
 
     private static Record record(ConsumerRecord<byte[], byte[]> record) {
