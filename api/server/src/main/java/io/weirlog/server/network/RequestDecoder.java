@@ -153,25 +153,38 @@ public final class RequestDecoder {
         return new ByteArrayInputStream(bytes);
     }
 
-    /// Counts nested messages, and unknown fields, which protobuf also retains. Stops once the limit is exceeded.
+    /// Counts the objects that parsing creates: nested messages, the strings and bytes of lists, and unknown fields,
+    /// which protobuf retains. Lists of numbers become arrays. Stops once the limit is exceeded.
     private long count(CodedInputStream input, Descriptor type, long before, int depth) throws IOException {
         long found = before;
+        int openGroups = 0;
         for (int tag = input.readTag(); tag != 0 && found <= messagesMax; tag = input.readTag()) {
             var field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-            if (field == null) {
+            int wireType = WireFormat.getTagWireType(tag);
+            if (wireType == WireFormat.WIRETYPE_START_GROUP) {
+                found++;
+                openGroups++;
+            } else if (wireType == WireFormat.WIRETYPE_END_GROUP && openGroups > 0) {
+                openGroups--;
+            } else if (field == null || openGroups > 0 || !accepts(field, wireType)) {
                 found++;
                 input.skipField(tag);
-            } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
-                    && depth < DEPTH_MAX) {
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && depth < DEPTH_MAX) {
                 int outer = input.pushLimit(input.readRawVarint32());
                 found = count(input, field.getMessageType(), found + 1, depth + 1);
                 input.skipRawBytes(Math.max(0, input.getBytesUntilLimit()));
                 input.popLimit(outer);
             } else {
+                found += field.isRepeated() && !field.isPackable() ? 1 : 0;
                 input.skipField(tag);
             }
         }
         return found;
+    }
+
+    /// Protobuf treats a field with another wire type as unknown.
+    private static boolean accepts(FieldDescriptor field, int wireType) {
+        return wireType == field.getLiteType().getWireType()
+                || (field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED);
     }
 }

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
@@ -25,9 +28,11 @@ class RequestDecoderTest {
     private final RequestDecoder readable = new RequestDecoder(1);
 
     private <Q> Q parse(MethodDescriptor<Q, ?> method, byte[] request) {
-        var service = method == ConsumerServiceGrpc.getFetchMethod()
-                ? new ConsumerServiceGrpc.ConsumerServiceImplBase() {}.bindService()
-                : new ProducerServiceGrpc.ProducerServiceImplBase() {}.bindService();
+        var service = switch (String.valueOf(method.getServiceName())) {
+            case ConsumerServiceGrpc.SERVICE_NAME -> new ConsumerServiceGrpc.ConsumerServiceImplBase() {}.bindService();
+            case ClusterServiceGrpc.SERVICE_NAME -> new ClusterServiceGrpc.ClusterServiceImplBase() {}.bindService();
+            default -> new ProducerServiceGrpc.ProducerServiceImplBase() {}.bindService();
+        };
         @SuppressWarnings("unchecked")
         var guarded = (MethodDescriptor<Q, ?>)
                 readable.guarded(service).getMethod(method.getFullMethodName()).getMethodDescriptor();
@@ -70,6 +75,37 @@ class RequestDecoderTest {
         }
         refused(ConsumerServiceGrpc.getFetchMethod(), request);
         parse(ConsumerServiceGrpc.getFetchMethod(), Arrays.copyOf(request, 3 * MESSAGES_MAX));
+    }
+
+    @Test
+    void eachStringOfAListCounts() {
+        var method = ClusterServiceGrpc.getDescribeClusterMethod();
+        var request = DescribeClusterRequest.newBuilder().addAllTopics(Collections.nCopies(MESSAGES_MAX, "t"));
+        assertEquals(request.build(), parse(method, request.build().toByteArray()));
+        refused(method, request.addTopics("t").build().toByteArray());
+    }
+
+    @Test
+    void knownFieldsWithAnotherWireTypeCount() {
+        refused(ProducerServiceGrpc.getAppendMethod(), tooManyNumbersAsTopic().toByteArray());
+    }
+
+    @Test
+    void theFieldsOfAnUnknownGroupCount() {
+        var group = UnknownFieldSet.Field.newBuilder()
+                .addGroup(tooManyNumbersAsTopic())
+                .build();
+        refused(
+                ProducerServiceGrpc.getAppendMethod(),
+                UnknownFieldSet.newBuilder().addField(100, group).build().toByteArray());
+    }
+
+    private static UnknownFieldSet tooManyNumbersAsTopic() {
+        var numbers = UnknownFieldSet.Field.newBuilder();
+        Collections.nCopies(MESSAGES_MAX + 1, 1_000L).forEach(numbers::addVarint);
+        return UnknownFieldSet.newBuilder()
+                .addField(AppendRequest.TOPIC_FIELD_NUMBER, numbers.build())
+                .build();
     }
 
     private void refused(MethodDescriptor<?, ?> method, byte[] request) {
