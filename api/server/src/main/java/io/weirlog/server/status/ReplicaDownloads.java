@@ -1,13 +1,16 @@
 package io.weirlog.server.status;
 
+import com.google.common.collect.Iterables;
 import io.grpc.Context;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.DescribeBrokerRequest;
+import io.weirlog.internal.v1.DescribeBrokerResponse;
 import io.weirlog.internal.v1.DescribeDownloadsRequest;
 import io.weirlog.internal.v1.DescribeDownloadsResponse;
+import io.weirlog.internal.v1.LogRef;
 import io.weirlog.log.LocalRetention;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -23,7 +26,11 @@ import io.weirlog.server.request.ProblemException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,24 +97,33 @@ public record ReplicaDownloads(
                 .map(partition -> new TopicPartition(topic, partition.partition()))
                 .collect(Collectors.toMap(
                         RepairMessages::log, id -> image.archiveHead(id).orElseThrow()));
-        var request = DescribeBrokerRequest.newBuilder()
-                .setCaller(identity.callerTo(broker))
-                .addAllLogs(heads.keySet())
-                .build();
-        var answer = polling.await(fanOut.ask(image, broker::equals, (service, _) -> service.describeBroker(request)))
-                .get(broker);
-        if (answer == null) {
-            return false;
-        }
-        for (var log : answer.getLogsList()) {
-            var head = heads.get(log.getLog());
-            if (head != null
-                    && log.getStartOffset() <= head.start().value()
-                    && log.getEndOffset() >= head.end().value()) {
-                heads.remove(log.getLog());
+        return coverHeads(heads, logs -> {
+            var request = DescribeBrokerRequest.newBuilder()
+                    .setCaller(identity.callerTo(broker))
+                    .addAllLogs(logs)
+                    .build();
+            return polling.await(fanOut.ask(image, broker::equals, (service, _) -> service.describeBroker(request)))
+                    .getOrDefault(broker, DescribeBrokerResponse.getDefaultInstance());
+        });
+    }
+
+    /// Returns whether the broker's logs have all offsets of their heads.
+    static boolean coverHeads(Map<LogRef, ArchiveHead> heads, Function<List<LogRef>, DescribeBrokerResponse> broker) {
+        for (var asked : Iterables.partition(heads.keySet(), BrokerReports.LOGS_MAX)) {
+            var lacking = new HashSet<>(asked);
+            for (var log : broker.apply(asked).getLogsList()) {
+                var head = heads.get(log.getLog());
+                if (head != null
+                        && log.getStartOffset() <= head.start().value()
+                        && log.getEndOffset() >= head.end().value()) {
+                    lacking.remove(log.getLog());
+                }
+            }
+            if (!lacking.isEmpty()) {
+                return false;
             }
         }
-        return heads.isEmpty();
+        return true;
     }
 
     private static boolean isComplete(DescribeDownloadsResponse answer) {
