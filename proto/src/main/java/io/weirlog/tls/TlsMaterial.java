@@ -9,10 +9,14 @@ import java.security.Signature;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /// The validated contents of the TLS files: the key matches the certificate, which was valid when it was loaded.
@@ -28,6 +32,10 @@ public record TlsMaterial(Optional<Own> own, List<X509Certificate> authorities) 
 
     private static final Map<String, String> SIGNATURES =
             Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA", "RSASSA-PSS", "RSASSA-PSS", "EdDSA", "EdDSA");
+
+    /// RSASSA-PSS has no default parameters. These serve the keys that prescribe none.
+    private static final PSSParameterSpec PSS_SHA256 =
+            new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, PSSParameterSpec.TRAILER_FIELD_BC);
 
     static TlsMaterial of(TlsFiles files, TlsContent content, Instant now) throws TlsFileException {
         List<X509Certificate> authorities = Pem.certificates(files.authorities(), content.authorities());
@@ -67,6 +75,9 @@ public record TlsMaterial(Optional<Own> own, List<X509Certificate> authorities) 
             new SecureRandom().nextBytes(challenge);
             if (algorithm != null && certified.getAlgorithm().equals(key.getAlgorithm())) {
                 Signature signer = Signature.getInstance(algorithm);
+                if (algorithm.equals("RSASSA-PSS") && key instanceof RSAKey rsa) {
+                    signer.setParameter(Objects.requireNonNullElse(rsa.getParams(), PSS_SHA256));
+                }
                 signer.initSign(key);
                 signer.update(challenge);
                 byte[] signature = signer.sign();
