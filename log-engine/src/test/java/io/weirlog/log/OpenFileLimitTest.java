@@ -3,6 +3,7 @@ package io.weirlog.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.common.LeaderEpoch;
@@ -19,9 +20,12 @@ import io.weirlog.record.TransactionMarker;
 import io.weirlog.record.TransactionMarker.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,6 +204,30 @@ class OpenFileLimitTest {
         var broken = new FileSystemException("f", null, "Input/output error");
         assertSame(broken, SystemLimitException.orSame(file, broken));
         assertTrue(SystemLimitException.isCauseOf(new LogPoisonedException("poisoned", unmapped)));
+    }
+
+    /// Compaction gives a segment's name to its successor while readers still have the former one.
+    @Test
+    void anInterruptedReaderReopensOnlyItsOwnFile(@TempDir Path folder) throws Exception {
+        var file = Files.write(folder.resolve("segment"), new byte[1]);
+        try (var channel = ReopenedChannel.open(new OpenChannels(2), file, StandardOpenOption.READ)) {
+            channel.keepOpen();
+            assertEquals(1, sizeWhenInterrupted(channel));
+            Files.move(Files.write(folder.resolve("cleaned"), new byte[2]), file, StandardCopyOption.ATOMIC_MOVE);
+            channel.keepOpen();
+            assertThrows(ClosedChannelException.class, () -> sizeWhenInterrupted(channel));
+            Files.delete(file);
+            assertThrows(ClosedChannelException.class, () -> sizeWhenInterrupted(channel));
+        }
+    }
+
+    private static long sizeWhenInterrupted(ReopenedChannel channel) throws IOException {
+        Thread.currentThread().interrupt();
+        try {
+            return channel.with(FileChannel::size);
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
     }
 
     /// Files that are only read stay open up to a number; whoever comes again finds them.

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ public final class ReopenedChannel implements Closeable {
     private volatile boolean used;
     private boolean keptOpen;
     private boolean closed;
+
+    /// The identity of a file that is kept open. Its name may pass to another file.
+    private @Nullable Object keptKey;
 
     public interface Use<T extends @Nullable Object> {
         T apply(FileChannel channel) throws IOException;
@@ -82,7 +87,11 @@ public final class ReopenedChannel implements Closeable {
             try {
                 opened = FileChannel.open(file, options);
             } catch (IOException e) {
-                throw SystemLimitException.orSame(file, e);
+                throw hasLostName() ? new ClosedChannelException() : SystemLimitException.orSame(file, e);
+            }
+            if (hasLostName()) {
+                opened.close();
+                throw new ClosedChannelException();
             }
             channel = opened;
             counts = !keptOpen;
@@ -91,6 +100,18 @@ public final class ReopenedChannel implements Closeable {
             all.opened(this);
         }
         return opened;
+    }
+
+    private boolean hasLostName() {
+        return keptKey != null && !keptKey.equals(fileKey());
+    }
+
+    private @Nullable Object fileKey() {
+        try {
+            return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        } catch (IOException e) {
+            return null;
+        }
     }
 
     private synchronized void checkOpen(ClosedChannelException otherwise) throws ClosedChannelException {
@@ -115,9 +136,13 @@ public final class ReopenedChannel implements Closeable {
         }
     }
 
-    /// Exempts the channel from eviction until [#close], so that the file may be renamed or unlinked.
+    /// Exempts the channel from eviction until [#close], so that the file may be renamed or unlinked. After
+    /// that, an interrupt closes the channel for good.
     public void keepOpen() throws IOException {
         synchronized (this) {
+            if (!keptOpen) {
+                keptKey = fileKey();
+            }
             keptOpen = true;
         }
         all.closed(this);
