@@ -64,6 +64,7 @@ final class PartitionReading {
     PartitionReading handedOver() {
         var copy = new PartitionReading(partition, topicId, assignment, position);
         copy.named = false;
+        copy.paused = paused;
         copy.lastLeaderEpoch = lastLeaderEpoch;
         copy.confirmed = confirmed;
         copy.reached = reached;

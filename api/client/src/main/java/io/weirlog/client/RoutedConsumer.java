@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads partitions from several leaders. It keeps one *home* stream to any broker, and further streams to the leaders
@@ -262,12 +263,10 @@ final class RoutedConsumer implements Consumer {
 
     @Override
     public Set<PartitionRef> paused() {
-        return use.alone(() -> {
-            var all = new HashSet<>(home.paused());
-            all.removeAll(away.keySet());
-            streams().stream().filter(stream -> !stream.equals(home)).forEach(stream -> all.addAll(stream.paused()));
-            return Set.copyOf(all);
-        });
+        // A stream also pauses the partitions that it has given away.
+        return use.alone(() -> streams().stream()
+                .flatMap(stream -> stream.paused().stream().filter(partition -> stream.equals(owner(partition))))
+                .collect(Collectors.toUnmodifiableSet()));
     }
 
     @Override

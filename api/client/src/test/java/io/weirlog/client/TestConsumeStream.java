@@ -297,6 +297,15 @@ final class TestConsumeStream implements StreamObserver<ConsumeRequest> {
         responses.onNext(Framed.of(response));
     }
 
+    /// Names a follower for the first partition.
+    void prefer(String address) {
+        var response = ConsumeResponse.newBuilder();
+        response.getPreferredBuilder().setAssignment(0).getReplicaBuilder().setAddress(address);
+        synchronized (broker) {
+            send(response.build());
+        }
+    }
+
     void drain() {
         send(ConsumeResponse.newBuilder()
                 .setDraining(Draining.getDefaultInstance())
