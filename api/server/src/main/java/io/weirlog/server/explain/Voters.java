@@ -36,6 +36,7 @@ public record Voters(List<Integer> all, List<Integer> silent) {
     }
 
     /// Returns the silent voters if stopping `node` as well would leave no majority, otherwise an empty list.
+    /// One of two healthy voters may stop, like a sole voter, because no wait would make that safer.
     public List<Integer> againstStopOf(int node) {
         if (!all.contains(node) || silent.contains(node) || silent.isEmpty()) {
             return List.of();
