@@ -172,7 +172,8 @@ public final class DamagedLog implements AutoCloseable {
         context.storage().syncDirectory(context.directory());
     }
 
-    /// Keeps the end and the epochs. Their files may have been damaged since, and no repair reaches beyond the end.
+    /// Rebuilds the view, but keeps the log end offset and the epochs from memory. Their files may have been damaged
+    /// since the log was opened, and a repair never extends the log.
     private void reload(long start) throws IOException {
         var before = state.view();
         var bases = IntStream.range(0, before.segmentCount())

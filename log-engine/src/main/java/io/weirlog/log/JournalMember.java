@@ -72,7 +72,7 @@ final class JournalMember {
             journaledEnd = view.logEndOffset();
             return true;
         } catch (IOException e) {
-            return false; // A sync of the file needs no read.
+            return false; // The caller syncs the segment instead, which needs no read.
         } finally {
             ChunkPool.DIRECT.giveBack(chunk);
             segment.release();

@@ -292,9 +292,9 @@ public final class ReplicaManager implements AutoCloseable {
     ///
     /// @param epochRises whether the producer has a newer epoch with each transaction; see
     ///     [io.weirlog.log.MarkerResult]
-    /// @param deadlineNanos on the clock of these partitions: when to answer at the latest
-    /// @return completes once the marker is committed, or cannot be written by this broker; on the owner's thread,
-    ///     which must not be blocked, or before this returns
+    /// @param deadlineNanos the deadline of the answer, on this manager's `ReplicationClock`
+    /// @return a future that completes once the marker is committed, or this broker cannot write it. It completes
+    ///     before this method returns or on the owner's thread, so callbacks must not block
     public CompletableFuture<MarkerAppendResult> appendMarker(
             TopicPartition id, TransactionMarker marker, boolean epochRises, long deadlineNanos) {
         var append = new MarkerAppend(marker, epochRises);

@@ -29,7 +29,7 @@ public final class TopicTraffic {
     }
 
     private Counters counters(TopicPartition id) {
-        var known = partitions.get(id); // Without the lock that computeIfAbsent may take.
+        var known = partitions.get(id); // A plain get avoids the lock that computeIfAbsent may take.
         return known == null ? partitions.computeIfAbsent(id, _ -> new Counters()) : known;
     }
 

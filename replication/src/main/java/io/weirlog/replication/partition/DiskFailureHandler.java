@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Only the owner thread may call it, except for methods that say otherwise, such as [#mayFreeRoom].
 public final class DiskFailureHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DiskFailureHandler.class);
-    /// How long a damaged replica delays the start of its broker, if the controller does not let it leave.
+    /// The longest time for which a starting broker waits for a damaged replica's removal from the in-sync set.
     private static final long LEAVING_MILLIS_MAX = 30_000;
 
     /// How long a log whose write found no room waits before it is reopened without room. Recovery reads its end.

@@ -16,7 +16,7 @@ final class KeyLines {
     private final Slots slots;
     private final NavigableMap<Place, Parked> pages = new TreeMap<>();
 
-    /// @param topic empty only in a search, and then before all topics
+    /// @param topic empty only in a search key, which then sorts before all topics
     private record Place(long keyHash, Optional<TopicId> topic, long sequence, int number)
             implements Comparable<Place> {
         static Place of(long keyHash, Source source, long sequence, int number) {

@@ -286,7 +286,7 @@ final class Exchange {
         var cause = Futures.cause(failure);
         var error = clientError(cause);
         if (cause instanceof Error) {
-            // Memory is short, or a file cannot be read: another answer may fail too. Clients ask again.
+            // An error response could fail too, for lack of memory or a readable file. Clients reconnect and retry.
             return new Result.Disconnect("its " + api.key().name + " request failed: " + cause);
         }
         if (api.key() == ApiKeys.PRODUCE && error instanceof UnknownServerException) {

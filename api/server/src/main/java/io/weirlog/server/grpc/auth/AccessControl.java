@@ -134,7 +134,7 @@ public final class AccessControl implements AutoCloseable {
             return Credentials.of(authorization).orElse(null) instanceof Credentials.Bearer(var token)
                     && tokens.isMetricsToken(token);
         } catch (LoginRefused malformed) {
-            return false; // The login that follows refuses and records it.
+            return false; // The login that follows refuses and records the malformed credentials.
         }
     }
 

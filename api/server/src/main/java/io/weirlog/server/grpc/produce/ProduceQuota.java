@@ -28,7 +28,7 @@ final class ProduceQuota implements AutoCloseable {
     private final Deque<Append> appends = new ArrayDeque<>();
 
     private Turn turn = Turn.NOW;
-    /// Whether an append or a debt is being waited for or served.
+    /// Whether the stream is paused, because an append is queued or being served, or the quota is overdrawn.
     private volatile boolean held;
 
     private volatile boolean serving;
@@ -131,7 +131,7 @@ final class ProduceQuota implements AutoCloseable {
         }
     }
 
-    /// The client learns of a debt before it gets the result of `step`.
+    /// Runs `step`, and holds the stream while the quota is overdrawn. The client gets its throttle time first.
     private void awaitDebt(Runnable step) {
         var paid = origin.owes(NOTHING) ? origin.take(NOTHING) : Turn.NOW;
         if (!paid.isGranted()) {
