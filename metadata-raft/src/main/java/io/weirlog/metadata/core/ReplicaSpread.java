@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /// over the network, so each step moves as few as it can:
 ///
 /// 1. A replica on a broker that is not a candidate moves to the least loaded candidate in the rack with the fewest
-///    replicas of that partition.
+///    replicas of that partition. So does a replica that shares its rack while another rack has none.
 /// 2. While one candidate holds at least two replicas more than another, a replica moves between them, unless that
 ///    reduces rack diversity.
 /// 3. While a partition's preferred leader leads at least two partitions more than one of its followers, the two swap
@@ -53,10 +53,12 @@ final class ReplicaSpread {
 
     /// Replaces all replicas that are on no candidate; the partitions are those of one topic.
     void fill() {
-        fill(
-                replica -> !ids.contains(replica),
-                Comparator.<Candidate>comparingInt(candidate -> count(candidate.id()))
-                        .thenComparingInt(this::load));
+        fill(replica -> !ids.contains(replica), emptiestFirst());
+    }
+
+    private Comparator<Candidate> emptiestFirst() {
+        return Comparator.<Candidate>comparingInt(candidate -> count(candidate.id()))
+                .thenComparingInt(this::load);
     }
 
     /// Replaces the replicas on one broker, which is no candidate; the partitions are those of many topics.
@@ -77,8 +79,7 @@ final class ReplicaSpread {
     /// Adds replicas until each partition has `count` or is on all candidates, and evens out the preferred leaders. No
     /// existing replica moves.
     void grow(int count) {
-        var order = Comparator.<Candidate>comparingInt(candidate -> count(candidate.id()))
-                .thenComparingInt(this::load);
+        var order = emptiestFirst();
         for (var replicas : partitions) {
             while (replicas.size() < count && !replicas.containsAll(ids)) {
                 var added = best(replicas, replicas.size(), order);
@@ -121,10 +122,23 @@ final class ReplicaSpread {
     }
 
     void balance() {
+        partitions.forEach(this::useFreeRacks);
         while (moveOne()) {
             // The loop terminates because each move narrows the gap between two brokers' replica counts.
         }
         balanceLeaders();
+    }
+
+    /// The preferred leader stays where it is.
+    private void useFreeRacks(List<BrokerId> replicas) {
+        for (int i = replicas.size() - 1; i > 0 && !replicas.containsAll(ids); i--) {
+            if (sameRack(replicas, i, replicas.get(i)) > 0) {
+                var to = best(replicas, i, emptiestFirst());
+                if (sameRack(replicas, i, to) == 0) {
+                    replace(replicas, i, to);
+                }
+            }
+        }
     }
 
     private void balanceLeaders() {

@@ -68,6 +68,15 @@ class ReassignmentPlanTest {
     }
 
     @Test
+    void replicasThatShareARackPartAlthoughTheBrokersAreEven() {
+        for (int broker = 1; broker <= 6; broker++) {
+            register(broker, "rack-" + (broker + 1) / 2);
+        }
+        create("t", List.of(List.of(1, 2, 3), List.of(4, 5, 6)));
+        assertEquals("0: [1, 2, 3] -> [1, 6, 3], 1: [4, 5, 6] -> [4, 5, 2]", plan(1, 2, 3, 4, 5, 6));
+    }
+
+    @Test
     void orderAloneIsChangedForLeaderships() {
         cluster.register(1, 2);
         create("t", List.of(List.of(1, 2), List.of(1, 2), List.of(1, 2), List.of(1, 2)));

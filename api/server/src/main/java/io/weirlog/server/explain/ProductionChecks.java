@@ -92,7 +92,7 @@ public final class ProductionChecks {
                 .failFor(
                         racks < COPIES_MIN ? List.of() : topicsInFewRacks(),
                         "Topics in too few racks",
-                        "Move their replicas with `weirlog topic reassign`.")
+                        "Run `weirlog topic reassign NAME --brokers IDS` with all brokers.")
                 .failFor(
                         racksThatTheQuorumNeeds(),
                         "Racks whose loss leaves no majority of the controllers",
