@@ -156,7 +156,7 @@ final class Feed {
         }
     }
 
-    void offered(Demand demand, Offer offer, Changes changes) {
+    void offered(Demand demand, Offer answer, Changes changes) {
         var asking = queue.source(demand.partition())
                 .filter(source -> source.lookahead().inFlight().equals(Optional.of(demand)));
         if (asking.isEmpty()) {
@@ -164,6 +164,7 @@ final class Feed {
         }
         var source = asking.get();
         expected.remove(source.partition());
+        var offer = answer instanceof Offer.Truncated leader ? atDivergence(source, leader) : answer;
         source.books().offered(demand, offer, changes);
         queue.letters().observe(source, offer, changes);
         switch (offer) {
@@ -178,6 +179,18 @@ final class Feed {
                 }
             }
         }
+    }
+
+    /// Lowers the leader's end to the offset at which the queue left the leader's epoch. The leader may have more of
+    /// that epoch, and drops and kicks must not apply to those records.
+    private static Offer.Truncated atDivergence(Source source, Offer.Truncated leader) {
+        if (source.cursor().unresolved().isPresent() || leader.epoch().isEmpty()) {
+            return leader;
+        }
+        long end = source.lookahead().isEmpty()
+                ? source.cursor().position().truncated(leader).offset()
+                : source.lookahead().endOf(leader.epoch().get());
+        return new Offer.Truncated(new Offset(Math.min(end, leader.end().value())), leader.epoch());
     }
 
     private void fail(Source source, String why, Changes changes) {

@@ -73,6 +73,15 @@ final class Lookahead {
         return lastEpoch;
     }
 
+    /// The start of the first run of a later epoch, or else [#next].
+    long endOf(LeaderEpoch epoch) {
+        return runs.stream()
+                .filter(run -> run.epoch().isAfter(epoch))
+                .mapToLong(run -> run.start().value())
+                .findFirst()
+                .orElse(next);
+    }
+
     /// The high watermark of the latest offer.
     Optional<Offset> end() {
         return end;

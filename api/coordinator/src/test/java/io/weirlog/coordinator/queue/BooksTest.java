@@ -268,6 +268,23 @@ class BooksTest {
     }
 
     @Test
+    void theUnreadJobsOfALostEpochAreGoneAlthoughTheNewLogIsLonger() {
+        bench.mail.elect(20, 0);
+        put(bench.mail, 5);
+        bench.mail.elect(20, 8);
+        assertBooks(33, 0, new GoneBy(0, 0, 0, 0, 5, 0));
+    }
+
+    @Test
+    void aDropInALostEpochSparesTheJobThatHasItsOffsetNow() {
+        bench.mail.elect(20, 0);
+        put(bench.mail, 5);
+        bench.ask(dropping(22));
+        bench.mail.elect(20, 8);
+        assertEquals("mail 10-28", work(100, Verdict.DONE));
+    }
+
+    @Test
     void aLeasedJobThatIsMissingWithinTheLogWasCompacted() {
         work(2, Verdict.GONE);
         put(bench.mail, 1);

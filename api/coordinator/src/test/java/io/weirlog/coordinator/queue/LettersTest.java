@@ -199,6 +199,19 @@ class LettersTest {
     }
 
     @Test
+    void aKickInALostEpochSparesTheLettersThatHaveItsOffsetsNow() {
+        bench.raise();
+        bench.dead.elect(10, 0);
+        put(bench.mail, 3);
+        bury(bench.take(3).getFirst());
+        assertEquals(13, kicked(kicking(99)));
+        bench.dead.elect(10, 5);
+        bench.pass(5000);
+        assertEquals("dead 0-10", bench.text(bench.take(99)));
+        assertFigures(5, 10, 3);
+    }
+
+    @Test
     void aRedriveLeavesOutADroppedLetter() {
         bench.raise();
         assertEquals(10, kicked(kicking(99)));
