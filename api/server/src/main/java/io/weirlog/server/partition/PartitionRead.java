@@ -11,10 +11,28 @@ import java.util.Optional;
 ///     is not noticed
 /// @param maxBytes a first batch that is larger comes whole
 /// @param fromFollower whether an in-sync follower may serve the read (KIP-392)
+/// @param exactEpoch whether a leader that lacks `lastEpoch` reports a truncation even if its preceding epoch reaches
+///     `from`. The reader must then locate the divergence in its own epochs (Q3). A consumer's epoch is not exact:
+///     tools commit the current epoch with any offset, and the log forgets an epoch without records.
 public record PartitionRead(
         TopicPartition id,
         long from,
         Optional<LeaderEpoch> lastEpoch,
         int maxBytes,
         IsolationLevel isolation,
-        boolean fromFollower) {}
+        boolean fromFollower,
+        boolean exactEpoch) {
+    public PartitionRead(
+            TopicPartition id,
+            long from,
+            Optional<LeaderEpoch> lastEpoch,
+            int maxBytes,
+            IsolationLevel isolation,
+            boolean fromFollower) {
+        this(id, from, lastEpoch, maxBytes, isolation, fromFollower, false);
+    }
+
+    public PartitionRead withExactEpoch() {
+        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, true);
+    }
+}

@@ -34,16 +34,16 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
         }
     }
 
-    /// Returns the refusal for a reader whose last epoch ended before the offset that it wants to read.
+    /// Returns the refusal for a reader whose last epoch is lost, or ended before the offset that it wants to read.
     private Optional<ReadRefusal> divergence(PartitionView.Leading view, LeaderEpoch lastEpoch) throws IOException {
         if (lastEpoch.isAfter(view.epoch())) {
             return Optional.of(new ReadRefusal.UnknownEpoch(view.epoch()));
         }
         var known = log.endOffsetForEpoch(lastEpoch);
-        return known.endOffset().value() < read.from()
-                        && OffsetSearch.withGap(log, known.endOffset()).value() < read.from()
-                ? Optional.of(new ReadRefusal.Truncated(known.epoch(), known.endOffset()))
-                : Optional.empty();
+        boolean diverged = known.endOffset().value() < read.from()
+                ? OffsetSearch.withGap(log, known.endOffset()).value() < read.from()
+                : read.exactEpoch() && lastEpoch.isAfter(known.epoch());
+        return diverged ? Optional.of(new ReadRefusal.Truncated(known.epoch(), known.endOffset())) : Optional.empty();
     }
 
     /// Returns empty for the cases that only the leader can decide.

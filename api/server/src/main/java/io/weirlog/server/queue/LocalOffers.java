@@ -92,11 +92,8 @@ public final class LocalOffers {
         var epoch = request.hasLastEpoch() && from == request.getOffset()
                 ? Optional.of(new LeaderEpoch(request.getLastEpoch()))
                 : Optional.<LeaderEpoch>empty();
-        var shared = epoch.flatMap(last -> endBeforeLostEpoch(id, from, last));
-        if (shared.isPresent()) {
-            return truncated(shared.get().offset(), shared.get().epoch());
-        }
-        return switch (readDownloaded(new PartitionRead(id, from, epoch, SLICE_BYTES, isolation(request), false))) {
+        var read = new PartitionRead(id, from, epoch, SLICE_BYTES, isolation(request), false);
+        return switch (readDownloaded(read.withExactEpoch())) {
             case PartitionReadResult.Data data -> {
                 var offer = scan(id, request, from, data);
                 yield waits && offer.getNextOffset() == from
@@ -110,20 +107,6 @@ public final class LocalOffers {
             case PartitionReadResult.Refused(ReadRefusal.Truncated(var last, var end)) ->
                 truncated(end, Optional.of(last));
             case PartitionReadResult.Refused(var refusal) -> throw failure(id, refusal);
-        };
-    }
-
-    /// Returns the end of the preceding epoch if the log lacks the queue's last one. A read misses that divergence if
-    /// the preceding epoch reaches `from` here, and the queue would skip records that it never read (Q3).
-    private Optional<OffsetResult.Found> endBeforeLostEpoch(TopicPartition id, long from, LeaderEpoch last) {
-        if (reads.epochBefore(id, from).filter(last::isAfter).isEmpty()) {
-            return Optional.empty();
-        }
-        return switch (reads.list(id, new OffsetQuery.EndOfEpoch(last), IsolationLevel.READ_UNCOMMITTED)
-                .join()) {
-            case OffsetResult.Found end -> end.epoch().filter(last::isAfter).map(_ -> end);
-            case OffsetResult.TooLate _ -> Optional.empty();
-            case OffsetResult.Refused(var refusal) -> throw failure(id, refusal);
         };
     }
 

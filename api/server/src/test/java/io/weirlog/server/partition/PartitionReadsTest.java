@@ -153,6 +153,26 @@ class PartitionReadsTest {
     }
 
     @Test
+    void aListedPositionStaysValidWhenTheLogForgetsItsEmptyEpoch() throws Exception {
+        var level = IsolationLevel.READ_COMMITTED;
+        OffsetResult.Found listed;
+        try (var led = led()) {
+            listed = (OffsetResult.Found) list(led, new OffsetQuery.Latest(), level);
+        }
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF), LogConfig.defaults(), new LeaderEpoch(2))) {
+            led.append();
+            var reads = new PartitionReads(led.partitions);
+            var read = new PartitionRead(ID, listed.offset().value(), listed.epoch(), 1, level, false);
+            assertInstanceOf(PartitionReadResult.Data.class, reads.read(read).join())
+                    .slice()
+                    .close();
+            assertEquals(
+                    new PartitionReadResult.Refused(new ReadRefusal.Truncated(WRITTEN_IN, END)),
+                    reads.read(read.withExactEpoch()).join());
+        }
+    }
+
+    @Test
     void aReaderHearsWhyItCannotGoOn() throws Exception {
         try (var led = led()) {
             assertRefused(new ReadRefusal.OutOfRange(Offset.ZERO, END), led, -1, Optional.of(WRITTEN_IN));
