@@ -71,8 +71,8 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
         });
     }
 
-    /// As [#publish], for one of two sources that each deliver the whole log in order. The first to bring a change
-    /// publishes it.
+    /// Calls [#publish] unless the change is already published. Two sources may each deliver the whole log in
+    /// order, and the first to deliver a change publishes it.
     public void publishIfNewer(MetadataState state, List<MetadataEvent> events) {
         dispatcher.update(() -> {
             if (state.index() > image.index()) {
@@ -93,7 +93,7 @@ public final class LocalFeed implements MetadataFeed, AutoCloseable {
     private static void enqueue(Queue queue, Change change) {
         queue.due = true;
         if (queue.stale) {
-            return; // The snapshot that it gets will include the change.
+            return; // The listener's pending snapshot will include this change.
         }
         if (queue.changes.size() == QUEUE_CHANGES_MAX) {
             dropToSnapshot(queue);

@@ -2,8 +2,7 @@ package io.weirlog.metadata;
 
 /// Provides the current metadata image and notifies listeners of changes.
 public interface MetadataFeed {
-    /// Calls `listener` with a snapshot first, soon and on the feed's own thread, then with all events after
-    /// it.
+    /// Sends `listener` a snapshot soon, and then all later events, on the feed's own thread.
     Subscription subscribe(MetadataListener listener);
 
     /// The newest image. It already includes a command whose reply has been received from this node's

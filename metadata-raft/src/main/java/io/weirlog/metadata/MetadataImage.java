@@ -28,8 +28,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The cluster's metadata after one entry of its log: immutable, so a request that keeps it sees one consistent
-/// state.
+/// The cluster's metadata at one log index. It is immutable, so a request that keeps it sees one consistent state.
 public final class MetadataImage {
     /// The metadata before the first command.
     public static final MetadataImage EMPTY = new MetadataImage(MetadataState.EMPTY);
@@ -54,7 +53,7 @@ public final class MetadataImage {
         return state.history();
     }
 
-    /// Empty below the feature level that gives the history an identity.
+    /// Returns this image's position in the metadata history, or empty below feature level 4.
     public Optional<HistoryPosition> position() {
         var eras = history().eras();
         return eras.isEmpty()
@@ -94,7 +93,7 @@ public final class MetadataImage {
         return topic(partition.topicId()).flatMap(topic -> topic.partition(partition.partition()));
     }
 
-    /// Visits all partitions, in the order of their topics' names.
+    /// Returns the partitions that match, ordered by topic name. This scans all partitions.
     public List<TopicPartition> partitions(Predicate<PartitionImage> condition) {
         return topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
@@ -161,12 +160,11 @@ public final class MetadataImage {
         return Optional.ofNullable(state.controllers().get(id));
     }
 
-    /// Users, tokens, rules and quotas. The same object as long as none of them changes.
+    /// Returns the users, tokens, rules and quotas. The instance is replaced only when one of them changes.
     public AccessImage access() {
         return state.access();
     }
 
-    /// The feature level that the cluster works at.
     public int featureLevel() {
         return state.featureLevel();
     }
@@ -212,7 +210,6 @@ public final class MetadataImage {
         return ReassignmentPlan.evacuation(state, broker, growing);
     }
 
-    /// The state that this image shows.
     public MetadataState state() {
         return state;
     }

@@ -35,10 +35,10 @@ public record QuorumDescription(
         }
     }
 
-    /// @param matchEnd one past the last entry that it is known to have
-    /// @param nextIndex the entry that it is sent next
+    /// @param matchEnd one past the last entry that the member is known to have
+    /// @param nextIndex the index of the next entry to send to it
     /// @param lagEntries how many entries of the active controller's log it is not known to have
-    /// @param lastContact how long ago it answered last
+    /// @param lastContact the time since its last response
     public record Progress(long matchEnd, long nextIndex, long lagEntries, Duration lastContact) {}
 
     public Optional<Member> voter(BrokerId id) {

@@ -15,8 +15,8 @@ public final class QuorumStartException extends Exception {
         FOLDER_OF_OTHER_NODE,
         /// The directory's identity file is unreadable, or is missing although there is a Raft log.
         IDENTITY_DAMAGED,
-        /// This voter had state once and it is gone. It must not vote again: it may have promised its vote to
-        /// another, or have acknowledged entries that it lost.
+        /// This voter's Raft state is missing. It must not vote again, because it may have forgotten a vote
+        /// that it cast or entries that it acknowledged.
         VOTER_STATE_GONE,
         /// This voter was removed from the quorum, so its state is stale.
         REMOVED_FROM_QUORUM,

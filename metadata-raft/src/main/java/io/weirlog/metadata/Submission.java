@@ -7,12 +7,12 @@ public sealed interface Submission {
     /// The command was committed and applied.
     record Answered(MetadataReply reply) implements Submission {}
 
-    /// Never reached the log: this node does not lead, is not ready, or is stopping.
+    /// The command never reached the log, because this node does not lead, is not ready, or is stopping.
     record NotAppended(String reason) implements Submission {}
 
-    /// Never reached the log: too many commands wait already.
+    /// The command never reached the log, because too many commands are pending.
     record Overloaded(String reason) implements Submission {}
 
-    /// Reached the log of a leader that stepped down or stopped: it may still be committed, or be lost.
+    /// The leader appended the command and then stepped down or stopped. The command may be committed or lost.
     record Unknown(String reason) implements Submission {}
 }

@@ -7,8 +7,8 @@ import java.util.List;
 
 /// The history that one voter has committed. Raft assumes that all voters share one, and would mix two (M5).
 ///
-/// `force-single` makes the Raft term leap further than elections ever move it. So each Raft message shows whether its
-/// sender has taken part, at every feature level. Older copies of voters differ only in their eras.
+/// `force-single` makes the Raft term leap further than elections ever move it. So at any feature level, a message's
+/// term shows whether its sender missed that leap. A voter started from an older copy differs only in its eras.
 ///
 /// @param index the voter's metadata index
 /// @param confirmed whether the voter is active, and a majority has just confirmed that it lacks nothing
@@ -37,12 +37,12 @@ public record VoterHistory(
         return TERMS_PER_LEAP * Math.max(term / TERMS_PER_LEAP + 1, nowMillis / 1_000 - FIRST_SECOND);
     }
 
-    /// A joining voter has term 0, and takes that of its first leader.
+    /// Whether a `force-single` separates the terms. A joining voter has term 0, and accepts any leader's term.
     public static boolean isLeapApart(long ownTerm, long otherTerm) {
         return ownTerm > 0 && Math.abs(ownTerm - otherTerm) >= TERMS_PER_LEAP / 2;
     }
 
-    /// @param other must have been asked after this history was read, or it could merely lag
+    /// @param other must be fetched after this history was read, or mere lag could look like divergence
     public Verdict against(VoterHistory other) {
         if (other.term > 0 && isLeapApart(term, other.term)) {
             return other.term > term ? Verdict.SUPERSEDED : Verdict.APART;
@@ -56,7 +56,7 @@ public record VoterHistory(
                 : Verdict.SAME;
     }
 
-    /// Two runs of `force-single` within one second give the same term.
+    /// Orders two runs of `force-single` by their recoveries, because runs within one second give the same term.
     private boolean wasForcedJustBefore(VoterHistory other) {
         return term >= TERMS_PER_LEAP && !voters.contains(other.id) && other.history.supersedes(history);
     }

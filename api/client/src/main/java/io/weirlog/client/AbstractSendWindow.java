@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The part that both windows share: the batches in their order, each in flight or waiting to be sent again.
+/// The base of both send windows. It keeps the batches in order, each in flight or waiting to be resent.
 abstract sealed class AbstractSendWindow<B, E extends AbstractSendWindow.Entry<B>> implements SendWindow<B>
         permits OrderedWindow, SequencedWindow {
     final int sizeMax;

@@ -81,7 +81,7 @@ public final class Access {
         deleteUser(name, false);
     }
 
-    /// As [#deleteUser(String)].
+    /// Deletes a user as [#deleteUser(String)] does.
     ///
     /// @param force applies the change even if this client loses a role with the right to change rules
     /// @throws WeirlogException `UNKNOWN_USER`, or `WOULD_LOCK_OUT` without `force`
@@ -250,7 +250,7 @@ public final class Access {
     ///
     /// @param set the new limits, each above 0
     /// @param delete the limits to remove
-    /// @param owner only for topics: the user whose share they are; empty: the owner stays
+    /// @param owner the user who owns the quota, only for topics; empty to keep the current owner
     /// @throws WeirlogException `INVALID_QUOTA`, or `INVALID_REQUEST` below feature level 3
     public void alterCapacityQuota(
             CapacitySubject subject, Map<CapacityKey, Long> set, Set<CapacityKey> delete, Optional<String> owner) {

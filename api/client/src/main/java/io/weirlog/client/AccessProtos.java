@@ -63,7 +63,7 @@ final class AccessProtos {
                 rule.getRole());
     }
 
-    /// @throws IllegalArgumentException for one that is not known
+    /// @throws IllegalArgumentException if the operation is `UNKNOWN`
     static AclOperation operation(AccessOperation operation) {
         if (operation == AccessOperation.UNKNOWN) {
             throw new IllegalArgumentException("an operation that this client does not know");
@@ -71,7 +71,7 @@ final class AccessProtos {
         return AclOperation.valueOf(OPERATION_PREFIX + operation.name());
     }
 
-    /// @throws IllegalArgumentException for one that is not known
+    /// @throws IllegalArgumentException if the type is `UNKNOWN`
     static AclResourceType resourceType(ResourceType type) {
         if (type == ResourceType.UNKNOWN) {
             throw new IllegalArgumentException("a type of resource that this client does not know");

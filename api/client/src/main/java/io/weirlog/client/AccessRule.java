@@ -18,7 +18,7 @@ public record AccessRule(
         AccessOperation operation,
         boolean allow,
         String role) {
-    /// Stands for every name, everybody, or any address.
+    /// The wildcard that matches any resource name, user or address.
     public static final String ANY = "*";
 
     /// The name of the one resource of the type [ResourceType#CLUSTER].
@@ -36,7 +36,7 @@ public record AccessRule(
         this(type, resource, prefix, principal, host, operation, allow, "");
     }
 
-    /// A rule that allows a role something from any address.
+    /// Creates a rule that allows a role an operation from any address.
     ///
     /// @param pattern as in [#allow]
     public static AccessRule allowRole(String role, AccessOperation operation, ResourceType type, String pattern) {
@@ -44,7 +44,7 @@ public record AccessRule(
         return new AccessRule(type, rule.resource, rule.prefix, "", ANY, operation, true, role);
     }
 
-    /// A rule that allows something from any address.
+    /// Creates a rule that allows a user an operation from any address.
     ///
     /// @param pattern a name; `orders-*` stands for all that begin with `orders-`, and `*` for all
     public static AccessRule allow(String principal, AccessOperation operation, ResourceType type, String pattern) {

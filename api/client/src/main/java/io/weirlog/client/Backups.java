@@ -86,7 +86,7 @@ public final class Backups {
         return run(request(options, settings).setValidateOnly(true).build(), timeout, progress -> {});
     }
 
-    /// Restores as much as possible: check [RestoreReport#problems]. After a failure, the same call continues.
+    /// Restores as much as possible: check [RestoreReport#problems]. Repeat the call to resume a failed restore.
     public RestoreReport restore(RestoreOptions options, Duration timeout, Consumer<RestoreProgress> progress) {
         return restore(options, RestoreSettings.DEFAULT, timeout, progress);
     }
@@ -96,14 +96,14 @@ public final class Backups {
         return run(request(options, settings).build(), timeout, progress);
     }
 
-    /// Returns the topics that [#adopt] would lose, and fails as that would.
+    /// Returns the topics that [#adopt] would lose, and throws the errors that [#adopt] would throw.
     public AdoptBackupResponse planAdoption(String backup, boolean force) {
         return adoption(backup, force, true);
     }
 
     /// Confirms that the backup's cluster is gone. This cluster then deletes the objects that it does not use.
     ///
-    /// @param force even if the backup seems to be needed
+    /// @param force adopts even if that cluster seems to run, or a restore still needs the backup
     public AdoptBackupResponse adopt(String backup, boolean force) {
         return adoption(backup, force, false);
     }
@@ -122,9 +122,9 @@ public final class Backups {
         return calls.call(BackupServiceGrpc.getResumeArchiveMethod(), request.build(), timeout);
     }
 
-    /// Moves the cluster to a new folder if a successor or another history has taken its own.
+    /// Moves the archive to a new folder, if a restored cluster or a diverged copy has taken over the current one.
     ///
-    /// @param takeNewerHeads continues after the other history's archived records, and opens a recovery for that
+    /// @param takeNewerHeads whether to open a recovery and continue after the records that the copy has archived
     public ResumeArchiveResponse resume(boolean takeNewerHeads, Duration timeout) {
         var request = ResumeArchiveRequest.newBuilder().setTakeNewerHeads(takeNewerHeads);
         return calls.call(BackupServiceGrpc.getResumeArchiveMethod(), request.build(), timeout);
@@ -166,7 +166,7 @@ public final class Backups {
         var topics = new ArrayList<RestoredTopic>();
         var notes = new ArrayList<String>();
         var failures = new ArrayList<String>();
-        // The context stops the restore if the listener throws.
+        // Closing the context cancels the restore if the progress listener throws.
         try (var context = Context.current().withCancellation()) {
             context.run(() -> calls.stream(BackupServiceGrpc.getRestoreMethod(), request, timeout, response -> {
                 switch (response.getResponseCase()) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the records of one message, as many at a time as are wanted.
+/// Decodes the records of one consume response incrementally, so that a poll can stop at its record limit.
 final class BatchCursor implements AutoCloseable {
     private static final int DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024;
 
@@ -81,7 +81,7 @@ final class BatchCursor implements AutoCloseable {
         return false;
     }
 
-    /// False if the batch has no more records for this consumer.
+    /// Reads the batch's next record. Returns false if the batch has no more records for this consumer.
     private boolean readNext(RecordBatch current, List<ConsumerRecord> records) throws MalformedBatchException {
         if (reader == null) {
             leaderEpoch = epochOf(current);

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// @param bootstrap brokers to ask first; never empty
 /// @param metadataMaxAge how often to look for partitions that were added
 /// @param maxMessageBytes the largest message taken from a broker
-/// @param tls absent: connections are not secured
+/// @param tls absent for plaintext connections
 /// @param login absent if calls are anonymous or authenticated by a certificate
 record ClientConfig(
         List<Address> bootstrap,

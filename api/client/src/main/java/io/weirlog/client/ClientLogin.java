@@ -25,7 +25,7 @@ record ClientLogin(Supplier<ClientInterceptor> perChannel) {
         return new ClientLogin(() -> MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    /// Asks for the token anew for each call, since it may have been renewed.
+    /// Creates a login that gets the token from `source` for each call, because it may have been renewed.
     static ClientLogin token(Supplier<String> source) {
         return new ClientLogin(() -> new Showing(new Renewed(source)));
     }

@@ -5,14 +5,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Completes futures for users on a thread of its own, in order. Network threads must not: if a user's code waited
-/// there for the next answer, that answer could never arrive, nor any other over the same connections.
+/// Completes the application's futures in order, on a dedicated thread. A callback that waited for a response on a
+/// network thread would block that response, and all others on the same connections.
 final class CompletionThread {
     private static final int IDLE_SECONDS_MAX = 10;
 
     private final ThreadPoolExecutor thread;
 
-    /// The thread starts when it is needed, and ends by itself.
+    /// The thread starts on demand and exits when idle.
     CompletionThread(String name) {
         thread = new ThreadPoolExecutor(1, 1, IDLE_SECONDS_MAX, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
             var one = new Thread(task, name);

@@ -19,11 +19,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One HTTP/2 connection to each broker that is talked to. Thread-safe.
+/// Keeps one HTTP/2 connection to each broker in use. Thread-safe.
 final class Connections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
     private static final int FLOW_CONTROL_WINDOW_BYTES = 1024 * 1024;
-    /// Room for a few batches: with less each goes out in several pieces.
+    /// The write buffer holds a few batches, because a smaller one would split each batch into several writes.
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(30);
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(10);
@@ -50,7 +50,7 @@ final class Connections implements AutoCloseable {
         return config;
     }
 
-    /// A broker for requests that any broker answers.
+    /// Returns the broker to use for requests that any broker can serve.
     Address any() {
         return brokers.current();
     }
@@ -83,7 +83,7 @@ final class Connections implements AutoCloseable {
                 .idleTimeout(IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 // Callbacks only enqueue messages, which costs less than a thread hop.
                 .directExecutor()
-                // Whether a request may be repeated is decided here, and gRPC's own retries would buffer every message.
+                // This client has its own retry policy, and gRPC's retries would buffer every message.
                 .disableRetry()
                 .intercept(config.login().map(login -> login.perChannel().get()).stream()
                         .toList())

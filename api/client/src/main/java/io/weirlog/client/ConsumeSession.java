@@ -224,7 +224,7 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         life.replenish(credit);
     }
 
-    /// Ends the stream and every [#next] from now on.
+    /// Closes the stream, and makes the current and all later calls of [#next] return.
     void interrupt() {
         life.interrupt();
     }

@@ -10,8 +10,8 @@ import java.util.Optional;
 /// @param joining whether it is still catching up before it becomes a voter
 /// @param progress known to the active controller only
 public record ControllerDescription(BrokerId node, String address, boolean joining, Optional<Progress> progress) {
-    /// @param matchEnd one past the last log entry that it is known to have
+    /// @param matchEnd one past the last log entry that the controller is known to have
     /// @param lagEntries how many entries it is not known to have
-    /// @param sinceLastContact how long ago it answered last
+    /// @param sinceLastContact the time since its last response
     public record Progress(long matchEnd, long lagEntries, Duration sinceLastContact) {}
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 /// Administers the controllers. Every call blocks until it completes or times out. Calls are idempotent, so they can be
 /// repeated after a failure. Thread-safe.
 public final class Controllers {
-    /// A new controller gets the whole log or a snapshot before it votes.
+    /// The timeout of a quorum change is long, because a new controller must fetch the whole log or a snapshot.
     private static final Duration CHANGE_MAX = Duration.ofSeconds(90);
 
     private final UnaryCalls calls;
@@ -59,7 +59,7 @@ public final class Controllers {
                 .getVoterNodeIdsList());
     }
 
-    /// @param index the log entry after which the metadata have that hash
+    /// @param index the index of the last log entry that the hash includes
     public record MetadataHash(BrokerId node, long index, String hash) {}
 
     /// Returns the hash of the responding node's current metadata.

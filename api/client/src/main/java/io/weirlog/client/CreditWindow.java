@@ -3,7 +3,7 @@ package io.weirlog.client;
 import io.weirlog.v1.Credit;
 import java.util.Optional;
 
-/// How much the broker may send ahead. Pure.
+/// Tracks the flow-control credit: the records and bytes that the broker may send ahead of the polls. Pure.
 ///
 /// A new stream grants the whole window. Used credit is returned once it reaches half the window, which keeps credit
 /// messages rare. The broker cannot stall on a smaller remainder, because it then still has more than half.

@@ -8,8 +8,8 @@ import java.util.Optional;
 ///
 /// @param id empty text if the directory could not be read
 /// @param failure why it is offline
-/// @param cordoned it gets no new replicas
-/// @param evacuating its replicas move to the broker's other directories; stays true when it is empty
+/// @param cordoned whether the directory is closed to new replicas
+/// @param evacuating whether its replicas move to the broker's other directories; stays true once it is empty
 /// @param moves up to 100 of the moves out of it: the running one, then those with a problem
 public record DiskDescription(
         BrokerId broker,

@@ -76,7 +76,7 @@ public final class Disks {
         alter(broker, CordonAction.CORDON_ACTION_UNCORDON, List.of(directory));
     }
 
-    /// Cordons a directory and has its replicas moved to the broker's other ones. It does not wait for that.
+    /// Cordons a directory and starts moving its replicas to the broker's other directories, without waiting.
     ///
     /// @throws WeirlogException `INVALID_REQUEST` if the broker has no other directory without a cordon, or too
     ///     little space in them

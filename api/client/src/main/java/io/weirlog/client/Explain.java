@@ -28,7 +28,7 @@ public final class Explain {
         return ask(ExplainRequest.newBuilder().setCluster(ClusterSubject.getDefaultInstance()));
     }
 
-    /// Why partitions of a topic have no leader, or too few replicas.
+    /// Explains why partitions of a topic have no leader, or too few replicas.
     ///
     /// @throws WeirlogException `UNKNOWN_TOPIC`
     public Explanation topic(String topic) {
@@ -40,7 +40,7 @@ public final class Explain {
         return ask(ExplainRequest.newBuilder().setPartition(subject(partition)));
     }
 
-    /// Why appends to a partition are refused or slow.
+    /// Explains why appends to a partition are refused or slow.
     ///
     /// @throws WeirlogException `UNKNOWN_TOPIC`, `UNKNOWN_PARTITION`
     public Explanation append(PartitionRef partition) {
@@ -61,7 +61,7 @@ public final class Explain {
         return ask(ExplainRequest.newBuilder().setGroupId(group));
     }
 
-    /// Why jobs of a queue wait, fail or are lost.
+    /// Explains why jobs of a queue wait, fail or are lost.
     ///
     /// @throws WeirlogException `UNKNOWN_QUEUE`
     public Explanation queue(String queue) {
@@ -87,7 +87,7 @@ public final class Explain {
         return ask(ExplainRequest.newBuilder().setUser(UserSubject.newBuilder().setPrincipal(principal)));
     }
 
-    /// Why a user may not do something.
+    /// Explains why a user is denied an operation.
     ///
     /// @param host the client's address; empty for an address that no rule names
     /// @param resource the resource name

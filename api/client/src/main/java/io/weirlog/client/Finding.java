@@ -29,7 +29,7 @@ public record Finding(
         String remedy,
         List<String> commands,
         Map<String, String> about) {
-    // Further components would break the record patterns of existing programs.
+    // Newer values are kept in `about`, because more components would break existing programs' record patterns.
     private static final String OWN = "finding.";
     private static final String SEVERITY = OWN + "severity";
     private static final String CAUSED_BY = OWN + "caused_by";

@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads answers of brokers into the client's own types.
+/// Converts protobuf responses to the client's types.
 final class FromProto {
     private FromProto() {}
 

@@ -40,7 +40,7 @@ final class GroupCommits {
                 why + ": the new owner of the partitions reads from the last successful commit");
     }
 
-    /// A new stream begins.
+    /// Starts an empty commit queue for a new stream.
     ///
     /// @return the queue to pass back with this stream's responses and its end
     synchronized CommitQueue begin() {

@@ -34,7 +34,7 @@ final class GroupCommitter {
     private boolean abandoned;
     /// Whether a thread other than the polling one is closing the consumer.
     private boolean orphaned;
-    /// A commit has failed since positions were last taken.
+    /// Whether a commit has failed since positions were last collected for a commit.
     private volatile boolean failed;
     /// Whether a commit of reset positions has failed with a transient error.
     private volatile boolean begunFailed;

@@ -163,7 +163,7 @@ public final class GroupOptions {
             return this;
         }
 
-        /// @throws IllegalArgumentException if it is a fixed offset, which could be outside the log again
+        /// @throws IllegalArgumentException if `start` is a fixed offset, which could be outside the log again
         public Builder start(StartAt start) {
             if (start instanceof StartAt.AtOffset) {
                 throw new IllegalArgumentException(

@@ -128,7 +128,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 .setRack(options.rack())
                 .setSeeksOnDamage(true)
                 .setCredit(credit.open())
-                // The last message may exceed the remaining credit by up to its own size.
+                // Cap the message size, because the last message may exceed the remaining credit by its own size.
                 .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)))
                 .build();
     }
@@ -253,7 +253,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         life.replenish(credit);
     }
 
-    /// Acknowledges a revocation, or leaves a broker that stops.
+    /// Acknowledges a revocation. A member that is leaving closes the stream after its last partition instead.
     void letGo(List<Integer> partitions) {
         assignments.letGo(partitions);
         if (assignments.hasLeft()) {

@@ -5,7 +5,7 @@ import java.util.List;
 /// The identity under which a broker authenticated a client.
 ///
 /// @param user `ANONYMOUS` without a login
-/// @param roles those granted to the user, and those of its token's claim that exist
+/// @param roles the roles granted to the user, and the existing roles that its token claims
 public record Identity(String user, List<String> roles, boolean superUser) {
     public Identity {
         roles = List.copyOf(roles);

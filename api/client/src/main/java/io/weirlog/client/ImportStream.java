@@ -27,7 +27,6 @@ final class ImportStream {
     private final LinkedBlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private volatile long heardNanos = System.nanoTime();
 
-    /// What has happened on the stream.
     interface Event {}
 
     /// Batches may be sent from now on.
@@ -38,7 +37,7 @@ final class ImportStream {
     /// The broker is going to stop, and waits for the end of the stream.
     record Draining() implements Event {}
 
-    /// The stream is over: what has not been answered will not be.
+    /// The stream has ended, so the batches in flight will get no response.
     record Ended(Problem problem) implements Event {}
 
     ImportStream(Address address, ManagedChannel channel) {
@@ -60,7 +59,7 @@ final class ImportStream {
                 .onNext(Framed.of(ProduceRequest.newBuilder().setAppend(append).build(), batch));
     }
 
-    /// The next event; empty if there was none in time.
+    /// Waits for the next event. Returns empty on timeout.
     Optional<Event> take(long timeoutNanos) throws InterruptedException {
         return Optional.ofNullable(events.poll(timeoutNanos, TimeUnit.NANOSECONDS));
     }
@@ -82,7 +81,7 @@ final class ImportStream {
         responses.requests().cancel(why, null);
     }
 
-    /// On the network's threads.
+    /// Receives the broker's responses on network threads.
     private final class Responses extends CallObserver<Framed<ProduceRequest>, ProduceResponse> {
 
         @Override

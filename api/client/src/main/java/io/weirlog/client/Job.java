@@ -44,7 +44,7 @@ public final class Job {
         return record.valueText().orElse("");
     }
 
-    /// Returns 1 for the first delivery.
+    /// Returns the number of this delivery attempt, starting at 1.
     public int attempt() {
         return attempt;
     }

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the jobs of a `Work` response, in either of their two forms.
+/// Decodes the jobs of a `Work` response, which arrive singly or as ranges of records.
 final class JobMessages {
     private JobMessages() {}
 

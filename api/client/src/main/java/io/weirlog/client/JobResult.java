@@ -8,7 +8,7 @@ import java.util.List;
 
 /// How a job is settled. Immutable.
 public final class JobResult {
-    /// A dead letter carries only the beginning of a reason, and an exception's message can have any length.
+    /// Reasons are truncated, because exception messages can be long and a dead letter keeps only their beginning.
     private static final int REASON_CHARACTERS_MAX = 256;
 
     /// The brokers' limit. It is validated here, because one invalid settlement would end a worker's stream.
@@ -73,7 +73,7 @@ public final class JobResult {
         return RELEASE;
     }
 
-    /// Like [#retry(String)], for a failure that ends the worker. A plain retry would end hundreds of workers.
+    /// Reports a failure that ends the worker. With a plain [#retry(String)], the job could crash hundreds of workers.
     static JobResult crashed(String reason) {
         return new JobResult(
                 retry(reason).settlement.toBuilder().setCrashed(true).build(), List.of());

@@ -34,7 +34,7 @@ final class LargeFrameNegotiator implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
-        // The default would copy a frame each time that it outgrows its buffer.
+        // Netty's default cumulator would copy a frame each time that the frame outgrows its buffer.
         connection.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
         var decoder = connection.decoder();
         decoder.frameListener(new Http2FrameListenerDecorator(decoder.frameListener()) {

@@ -23,14 +23,14 @@ final class LeaderCalls {
     private final Map<PartitionRef, Optional<Address>> pending = new LinkedHashMap<>();
     /// The last error of each pending partition.
     private final Map<PartitionRef, Problem> troubles = new HashMap<>();
-    /// How often a leader gave no answer.
+    /// The number of requests that leaders did not answer.
     private int silent;
 
     /// Builds the requests and handles their results.
     interface Exchange {
         /// Sends the request for these partitions to this broker, or to any, and handles the successful results.
         ///
-        /// @return the problems of the others
+        /// @return the errors of the partitions that failed
         Map<PartitionRef, Problem> ask(Optional<Address> broker, List<PartitionRef> partitions, Duration remaining);
 
         /// Called when a partition has failed and will not be retried.

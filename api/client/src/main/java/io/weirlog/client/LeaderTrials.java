@@ -33,7 +33,7 @@ final class LeaderTrials {
 
     /// Records that the partition has returned to the home stream.
     ///
-    /// @param served whether it was served there
+    /// @param served whether the broker to which it was redirected served it
     /// @return the error to throw if redirects have failed for too long, which also restarts the timer
     Optional<WeirlogException> ended(PartitionRef partition, boolean served, long nowNanos) {
         var trial = trials.remove(partition);

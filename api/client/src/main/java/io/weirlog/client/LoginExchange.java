@@ -46,7 +46,7 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
     CompletableFuture<Session> begin(Channel channel) {
         var options = CallOptions.DEFAULT
                 .withDeadlineAfter(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                // The proof takes too long for the network's threads, which run all other callbacks.
+                // Run the callbacks off the network threads, because computing the SCRAM proof is slow.
                 .withExecutor(session.defaultExecutor());
         ClientCalls.asyncBidiStreamingCall(channel.newCall(AccessServiceGrpc.getLoginMethod(), options), this)
                 .onNext(LoginRequest.newBuilder()
@@ -104,7 +104,7 @@ final class LoginExchange implements ClientResponseObserver<LoginRequest, LoginR
                         Status.UNIMPLEMENTED
                                 .withDescription("the broker's version has no users: upgrade it, or do not log in")
                                 .asRuntimeException();
-                    // A call that waits for the login has time left: it may go to another broker.
+                    // Report a login timeout as UNAVAILABLE, so that the waiting call can try another broker.
                     case DEADLINE_EXCEEDED ->
                         Status.UNAVAILABLE
                                 .withDescription("no answer to the login within " + TIMEOUT.toSeconds() + " s")

@@ -112,7 +112,7 @@ final class MetadataCache {
                 }
                 failure = unknown(topic);
             } catch (WeirlogException e) {
-                // Brokers may be starting: the caller said how long it is willing to wait.
+                // Retry a lost connection until the caller's timeout, because brokers may still be starting.
                 if (!RetryPolicy.isConnectionLoss(e.problem())) {
                     throw e;
                 }
@@ -127,8 +127,8 @@ final class MetadataCache {
         }
     }
 
-    /// Asks anew for these topics; those that do not exist any more leave the cache. `done` is called on a network
-    /// thread when an answer has arrived or failed to.
+    /// Refreshes these topics in the background, and evicts those that no longer exist. `done` runs on a network
+    /// thread when the request has succeeded or failed.
     void refresh(Collection<String> names, Runnable done) {
         var request = DescribeClusterRequest.newBuilder().addAllTopics(names).build();
         var timeout = Collections.min(

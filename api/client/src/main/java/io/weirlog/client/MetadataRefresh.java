@@ -14,7 +14,7 @@ final class MetadataRefresh {
 
     private final MetadataCache metadata;
     private final Consumer<Runnable> mailbox;
-    /// How often to look for added partitions when nothing else asks.
+    /// The interval of the periodic refresh, which discovers added partitions.
     private final long ageNanosMax;
 
     private final Set<String> wanted = new LinkedHashSet<>();

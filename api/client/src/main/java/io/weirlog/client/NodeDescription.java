@@ -9,7 +9,7 @@ import java.util.Optional;
 /// @param controller whether it keeps the metadata
 /// @param version such as `0.2.0`; empty if the node did not answer
 /// @param featureLevelMin the lowest feature level that it supports
-/// @param featureLevelMax the highest
+/// @param featureLevelMax the highest feature level that it supports
 public record NodeDescription(
         BrokerId node,
         boolean broker,

@@ -116,7 +116,7 @@ final class OpenTransaction implements Transaction, SendCallback {
         return used || !offsets.isEmpty();
     }
 
-    /// Whether a record may still arrive somewhere.
+    /// Whether a record failed with an unknown outcome, and so may still reach a log.
     boolean isUncertain() {
         return uncertain;
     }

@@ -64,7 +64,7 @@ public final class PartitionImport implements AutoCloseable {
         this.lookupTimeout = calls.connections().config().requestTimeout();
     }
 
-    /// Where the next batch has to begin.
+    /// Returns the base offset that the next batch must have.
     public long position() {
         return window.position();
     }
@@ -95,7 +95,7 @@ public final class PartitionImport implements AutoCloseable {
         }
     }
 
-    /// Waits until all batches are in the log, as safe as acks=all makes them.
+    /// Waits until all batches are acknowledged with acks=all.
     ///
     /// @throws WeirlogException as [#append]
     public void flush() {

@@ -78,7 +78,7 @@ final class PartitionLane {
         private static final Offer NOT_TAKEN = new Offer(false, false, null);
     }
 
-    /// Whether a record may begin a batch, and with how much room.
+    /// Whether a record may start a new batch, and how much memory that batch preallocates.
     enum NewBatch {
         NONE,
         /// The size of the partition's last batch, limited by the lane's share of the memory.

@@ -28,7 +28,6 @@ final class PartitionReader {
     /// The batch whose records are being returned. Later batches wait in the stream.
     private @Nullable BatchCursor cursor;
 
-    /// The stream that is read.
     interface Source {
         Collection<PartitionReading> readings();
 
@@ -49,7 +48,7 @@ final class PartitionReader {
         this.recordsMax = recordsMax;
     }
 
-    /// Whether a batch is not yet used up.
+    /// Whether the current batch still has unread records.
     boolean isInBatch() {
         return cursor != null;
     }
@@ -100,7 +99,7 @@ final class PartitionReader {
                 Map.of("offset", Long.toString(reading.position()))));
     }
 
-    /// Forgets the rest of the current batch.
+    /// Discards the rest of the current batch.
     void drop() {
         var current = cursor;
         if (current != null) {

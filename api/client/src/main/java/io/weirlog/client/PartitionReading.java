@@ -235,8 +235,8 @@ final class PartitionReading {
         readAgain();
     }
 
-    /// Asks for the position once more. It keeps its epoch and stays reached, so that a new leader is checked for a
-    /// truncation, and one that is behind does not reset it.
+    /// Requests the current position again. Unlike a seek, this keeps the leader epoch and `reached`, so that a new
+    /// leader still detects a truncation, and a lagging leader causes no offset reset.
     void readAgain() {
         moved = true;
         inStep = false;

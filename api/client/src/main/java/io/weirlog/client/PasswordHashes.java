@@ -44,7 +44,7 @@ final class PasswordHashes {
                 || text.codePoints().anyMatch(PasswordHashes::isDroppedOrForbidden);
     }
 
-    /// Sections 2.1 and 2.3 of RFC 4013.
+    /// Whether SASLprep removes or prohibits the character (RFC 4013, sections 2.1 and 2.3).
     private static boolean isDroppedOrForbidden(int character) {
         return switch (Character.getType(character)) {
             case Character.CONTROL,

@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Logs in before the first call of a connection, and again when that login is about to expire or a broker refuses it.
-/// Calls wait for it. Thread-safe.
+/// Calls wait until the login completes. Thread-safe.
 final class PasswordLogin implements ClientInterceptor {
     private final String user;
     private final char[] password;

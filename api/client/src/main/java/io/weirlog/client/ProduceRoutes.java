@@ -125,7 +125,7 @@ final class ProduceRoutes {
                 .isPresent();
     }
 
-    /// Whether the lane's next batch would take this stream's broker.
+    /// Whether the lane's next batch would be routed to this stream's broker.
     boolean leadsTo(PartitionLane lane, ProduceStream stream) {
         return metadata.cached(lane.partition().topic())
                 .map(topic ->
@@ -247,7 +247,7 @@ final class ProduceRoutes {
         return all;
     }
 
-    /// Whether nothing can become overdue.
+    /// Whether no stream is opening, draining or awaiting a response, so that no timeout needs checking.
     boolean isQuiet() {
         return draining.isEmpty()
                 && streams.values().stream()

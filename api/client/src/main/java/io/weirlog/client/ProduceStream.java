@@ -155,7 +155,7 @@ final class ProduceStream {
         responses.requests().onNext(Framed.of(request, batch.attempt()));
     }
 
-    /// An alias counts only once an append that introduced it has succeeded: a refused one may not have registered it.
+    /// Sends the topic name with its alias until an append succeeds: a refused append may not register the alias.
     private void name(String topic, ProduceAppend.Builder append) {
         var alias = aliases.get(topic);
         if (alias == null && aliases.size() < ALIASES_MAX) {

@@ -115,8 +115,8 @@ final class ProducerBatch {
         open = false;
     }
 
-    /// Makes the bytes to send, which [#stamp] completes. Called once, after [#shut], outside the lane's lock:
-    /// compression takes its time.
+    /// Encodes the records; [#stamp] adds the checksum later. Call it once, after [#shut], and outside the lane's
+    /// lock, because compression is slow.
     void encode() {
         try {
             var bytes = inFittingArray(builder.buildUnsealed());

@@ -113,7 +113,7 @@ final class ProducerIdentities implements IdentitySource {
         attempts++;
         var jitter = ThreadLocalRandom.current().nextDouble();
         var decision = RetryPolicy.DEFAULT.repeatable(problem, attempts, Long.MAX_VALUE, jitter);
-        // A broker that does not answer has refused nothing.
+        // A timeout is not a refusal, so it must not fail the waiting batches.
         refusal = decision instanceof RetryPolicy.Fail && !UnaryCalls.isSilence(problem)
                 ? Optional.of(problem)
                 : Optional.empty();

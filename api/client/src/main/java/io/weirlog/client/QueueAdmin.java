@@ -70,7 +70,7 @@ final class QueueAdmin {
                         .getWarningsList());
     }
 
-    /// An older broker would ignore the crash limit.
+    /// Rejects a crash limit below feature level 4, because an older broker would silently ignore it.
     private void requireSupport(QueueSettings settings) {
         if (settings.proto().hasMaxCrashes() && admin.describeCluster().featureLevel() < CRASH_LIMIT_LEVEL) {
             throw WeirlogException.local(

@@ -26,9 +26,9 @@ public record QueueDescription(QueueListing summary, Settings settings, List<Par
             Optional<String> deadTopic) {}
 
     /// @param startOffset all jobs before it are finished; empty until the queue's start is known
-    /// @param nextOffset the first that was never handed out
+    /// @param nextOffset the first offset that was never delivered
     /// @param openJobs the unfinished jobs before `nextOffset`
-    /// @param problem why the partition cannot be read; `endOffset` is the last known one then
+    /// @param problem why the partition cannot be read; `endOffset` is then the last known value
     public record Partition(
             PartitionRef partition,
             OptionalLong startOffset,

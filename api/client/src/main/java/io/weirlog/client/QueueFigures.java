@@ -6,15 +6,15 @@ import java.util.OptionalLong;
 
 /// The numbers of a queue's jobs in each state.
 ///
-/// @param ready can be taken. With gaps or transactions it is an upper bound: offsets not yet scanned count as jobs
-/// @param leased are held by workers
-/// @param waiting wait for a retry, or for an earlier job with their key
-/// @param delayed are not due yet; empty if that is not known
-/// @param dying wait to be copied to the dead topic
-/// @param deadLetters are in the dead topic and were not kicked
-/// @param done were finished, since the queue was created
-/// @param dead were buried or have used all attempts, since the queue was created
-/// @param gone were removed unfinished, since the queue was created; see [QueueStatus#goneBy]
+/// @param ready jobs that can be taken; an upper bound with gaps or transactions, as unscanned offsets count as jobs
+/// @param leased jobs held by workers
+/// @param waiting jobs that wait for a retry, or for an earlier job with their key
+/// @param delayed jobs that are not due yet; empty if that is not known
+/// @param dying jobs that wait to be copied to the dead topic
+/// @param deadLetters jobs in the dead topic that [Queues#kick] has not made ready again
+/// @param done jobs finished since the queue was created
+/// @param dead jobs that were buried or have used all attempts, since the queue was created
+/// @param gone jobs removed unfinished, since the queue was created; see [QueueStatus#goneBy]
 /// @param oldestAge the age of the oldest unfinished job; empty if there is none
 public record QueueFigures(
         long ready,

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Translates between the contract's messages about queues and the client's types.
+/// Converts between the protobuf messages about queues and the client's types.
 final class QueueProtos {
     private QueueProtos() {}
 

@@ -60,8 +60,8 @@ public final class QueueSettings {
             return this;
         }
 
-        /// The longest wait between attempts; default 1 minute, and 5 with [#maxAttempts] or [#backoff], or below
-        /// feature level 4.
+        /// Sets the longest wait between attempts. The default is 1 minute. It is 5 minutes if [#maxAttempts]
+        /// or [#backoff] is set, or below feature level 4.
         public Builder maxBackoff(Duration wait) {
             proto.setMaxBackoff(ToProto.duration(wait));
             return this;

@@ -46,7 +46,7 @@ public final class QueueStatus {
         return jobs.getRepeated();
     }
 
-    /// Returns the dead letters that kicks have made ready.
+    /// Returns the number of dead letters that [Queues#kick] has made ready again.
     public long kicked() {
         return jobs.getKicked();
     }
@@ -74,7 +74,7 @@ public final class QueueStatus {
         return reasons;
     }
 
-    /// Returns a sentence about each obstacle that keeps jobs dying, or holds up a kick.
+    /// Describes each problem that keeps dead jobs from reaching the dead topic, or that delays [Queues#kick].
     public List<String> obstacles() {
         return queue.getLetterObstaclesList().stream()
                 .map(LetterObstacle::getMessage)

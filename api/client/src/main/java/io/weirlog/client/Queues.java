@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class Queues {
     private static final Logger LOG = LoggerFactory.getLogger(Queues.class);
 
-    /// Shorter than the time after which [UnaryCalls] asks another broker.
+    /// The long poll of one take must end before [UnaryCalls] times out and tries another broker.
     private static final long TAKE_WAIT_NANOS_MAX = UnaryCalls.attempt(0).toNanos() / 2;
 
     private final UnaryCalls calls;
@@ -71,8 +71,8 @@ public final class Queues {
 
     /// Changes a queue. A new dead topic is created if it is missing.
     ///
-    /// @param topics to add, or to give another priority
-    /// @param removedTopics the queue forgets its positions and unfinished jobs in these
+    /// @param topics the topics to add or reprioritize, with their priorities
+    /// @param removedTopics the topics to remove; the queue forgets its positions and unfinished jobs in them
     public void alter(String queue, Map<String, Integer> topics, Set<String> removedTopics, QueueSettings settings) {
         alter(queue, topics, removedTopics, settings, LOG::info);
     }
@@ -190,7 +190,7 @@ public final class Queues {
                         : Optional.empty());
     }
 
-    /// Writes jobs in one transaction: all or none, and once. A [Producer] writes jobs faster.
+    /// Writes jobs atomically and exactly once, in one transaction. A [Producer] writes jobs faster.
     ///
     /// @throws IllegalArgumentException unless the records have one topic, and name the same partition or none
     public void put(List<ProducerRecord> jobs) {

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The moves that a rebalance would make now.
 ///
-/// @param moves the largest 1,000 of those between brokers
+/// @param moves the largest 1,000 moves between brokers
 /// @param betweenBrokers the partitions that get other replicas or another leader
 /// @param betweenDisks the replicas that go to another disk of their broker
 /// @param minDuration the least time that `reassignment.bytes.per.second` allows
@@ -33,10 +33,10 @@ public record RebalancePlan(
     ///     `closed` (cordoned, or with a failed disk), `away` or `leaving`
     public record Broker(BrokerId id, String role, Share before, Share after) {}
 
-    /// @param trafficBytesPerSecond written to the broker's replicas, and sent to readers and followers
+    /// @param trafficBytesPerSecond the writes to the broker's replicas, plus what it sends to readers and followers
     public record Share(int replicas, int leaders, long sizeBytes, long trafficBytesPerSecond) {}
 
-    /// The largest distance of an open broker from their mean, as a fraction of that mean.
+    /// The largest relative deviation from the mean, for each kind of load, among the brokers that accept replicas.
     public record Spread(double replicas, double leaders, double size, double traffic) {}
 
     public boolean isEmpty() {

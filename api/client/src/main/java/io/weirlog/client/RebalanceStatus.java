@@ -8,10 +8,10 @@ import java.util.OptionalLong;
 
 /// The state of a rebalance.
 ///
-/// @param id a later rebalance has a higher one
+/// @param id increases with each rebalance
 /// @param trigger why `balance.auto` has started it; empty if an operator has
-/// @param left includes the moves in flight, with all their bytes
-/// @param slowedBytesPerSecond the limit on each broker's copies while it is slowed down for the clients' sake
+/// @param left the remaining work, which includes the full size of the moves in flight
+/// @param slowedBytesPerSecond each broker's reassignment throttle, while it is lowered to protect client latency
 /// @param note why it waits, was planned again or has failed; may be empty
 public record RebalanceStatus(
         long id,

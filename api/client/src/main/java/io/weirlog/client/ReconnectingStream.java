@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// by another thread than the consumer's.
 final class ReconnectingStream {
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingStream.class);
-    /// How often to look whether the broker has fallen silent while nothing arrives.
+    /// How often an idle stream checks whether the broker's heartbeats have stopped.
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /// The minimum silence timeout, unless the request timeout is shorter.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -62,7 +62,7 @@ final class ReconnectingStream {
         /// Returns true if the caller of [#next] should receive the message, and otherwise handles it.
         boolean isForCaller(ConsumeResponse message);
 
-        /// Called now and then while the stream is waited for.
+        /// Called periodically while the consumer waits for a message.
         void tick();
 
         /// Reports that the stream has ended. The next stream starts with fresh state.
@@ -261,7 +261,7 @@ final class ReconnectingStream {
         }
     }
 
-    /// Ends the stream and every [#next] from now on.
+    /// Closes the stream, and makes the current and all later calls of [#next] return.
     void interrupt() {
         interrupted = true;
         var current = stream;

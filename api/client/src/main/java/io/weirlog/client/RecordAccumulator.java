@@ -63,7 +63,7 @@ final class RecordAccumulator {
     /// Adds a record whose memory is reserved.
     ///
     /// @param partition empty for any partition
-    @SuppressWarnings("ReferenceEquality") // Only its identity marks a full batch.
+    @SuppressWarnings("ReferenceEquality") // Offer.FULL differs from other refusals only by identity.
     Added add(TopicMetadata topic, OptionalInt partition, ProducerRecord record, long bytes, SendCallback callback) {
         var lanes = topics.get(topic.name());
         if (lanes == null) {
@@ -106,7 +106,7 @@ final class RecordAccumulator {
         return (int) Math.min(Integer.MAX_VALUE, memory.sizeBytes() / AHEAD_PART / laneCount.get());
     }
 
-    @SuppressWarnings("ReferenceEquality") // One like it may have begun a batch.
+    @SuppressWarnings("ReferenceEquality") // An offer that began a batch may equal Offer.JOINED.
     private Added taken(PartitionLane lane, PartitionLane.Offer offer) {
         if (offer == PartitionLane.Offer.JOINED) {
             return Added.JOINED;
@@ -153,14 +153,14 @@ final class RecordAccumulator {
         batch.release();
     }
 
-    /// The batches that are not done right now.
+    /// Returns a snapshot of the incomplete batches.
     List<ProducerBatch> incomplete() {
         synchronized (incomplete) {
             return List.copyOf(incomplete);
         }
     }
 
-    /// Makes batches no larger than a broker takes.
+    /// Lowers the batch size to the limit that a broker has reported.
     void limitBatchBytes(int bytesMax) {
         toldBytesMax = Math.min(toldBytesMax, bytesMax);
         batchBytesMax = Math.min(options.batchBytes(), toldBytesMax);

@@ -88,7 +88,7 @@ public final class Recoveries {
 
     /// Ends the recovery as [#end()] does.
     ///
-    /// @param skipResume ends it although readers may then skip the records that the lost history has archived
+    /// @param skipResume skips [Backups#resume], although readers may miss records archived before the rollback
     public boolean end(boolean skipResume) {
         var request = EndRecoveryRequest.newBuilder()
                 .setRequestId(ToProto.newRequestId())

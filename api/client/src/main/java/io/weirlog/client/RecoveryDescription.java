@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /// @param cause empty if the cluster has never had a recovery
 /// @param stopped the partitions that have no leader because of the recovery, conflicts first
 /// @param expiring the topics whose retention or compaction resumes at the end, the shortest retention first
-/// @param resumeReason why the archive should be [resumed][Backups#resume] before the end; for people
+/// @param resumeReason why the archive should be [resumed][Backups#resume] before the recovery ends, as readable text
 public record RecoveryDescription(
         boolean open,
         Optional<Cause> cause,
@@ -26,7 +26,7 @@ public record RecoveryDescription(
 
     /// @param forced whether `metadata force-single` opened the recovery
     /// @param formerIndex the metadata index before the recovery
-    /// @param seenIndex the highest index that a node has presented from the lost history; 0 if none has
+    /// @param seenIndex the highest metadata index from before the rollback that a node has reported; 0 if none has
     public record Cause(Instant at, boolean forced, long formerIndex, long seenIndex) {}
 
     /// @param skipped the brokers without which an operator has continued
@@ -34,7 +34,7 @@ public record RecoveryDescription(
 
     /// The logs that brokers had and the metadata did not list.
     ///
-    /// @param topics those that were unknown. Their configs are lost
+    /// @param topics the topics that the metadata did not list. Their configs are lost
     public record Found(List<String> topics, List<PartitionRef> partitions, long logs) {}
 
     /// @param logs empty except for a conflict

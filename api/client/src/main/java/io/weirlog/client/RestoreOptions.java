@@ -12,7 +12,7 @@ import java.util.Optional;
 public record RestoreOptions(
         Optional<String> backup, Optional<String> topic, Optional<String> newName, boolean offsets) {
     public RestoreOptions {
-        // The contract reads an empty topic as the whole cluster.
+        // Reject empty names, because the protocol reads an empty topic as the whole cluster.
         if (List.of(backup, topic, newName).contains(Optional.of(""))) {
             throw new IllegalArgumentException("the name of a backup or a topic cannot be empty");
         }

@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /// The settings of [Backups#restore]. Everything but [#DEFAULT] needs feature level 4.
 ///
-/// @param time chooses the last checkpoint up to then, also for a topic that still exists
-/// @param configs replace those of each restored topic
+/// @param time selects the last checkpoint at or before this time, even for a topic that still exists
+/// @param configs the topic configs to override in each restored topic
 /// @param acceptLoss whether a topic is restored without the records of missing and damaged objects
 /// @param skipReading whether the objects are only listed, which misses damage inside them
 /// @param newerHeads whether the uploads after another cluster's last checkpoint are included

@@ -77,7 +77,7 @@ record RetryPolicy(Backoff backoff) {
         return action(problem) != RetryAction.NONE;
     }
 
-    /// The growing delay before retry number `attempts`.
+    /// Returns the exponential backoff, with jitter, before retry number `attempts`.
     long delayMillis(int attempts, double jitter) {
         return Math.round(backoff.millis(attempts - 1) * (1 - JITTER_SPREAD / 2 + JITTER_SPREAD * jitter));
     }

@@ -121,7 +121,7 @@ final class RoutedConsumer implements Consumer {
         return all;
     }
 
-    /// Moves partitions between the home, their leaders and followers; false if there was nothing to move.
+    /// Moves partitions between the home stream and the streams to leaders and followers. Returns whether any moved.
     private boolean route() {
         var byLeader = new LinkedHashMap<Address, List<PartitionRef>>();
         home.takeLedElsewhere().forEach((partition, leader) -> {
@@ -263,7 +263,7 @@ final class RoutedConsumer implements Consumer {
 
     @Override
     public Set<PartitionRef> paused() {
-        // A stream also pauses the partitions that it has given away.
+        // Ask only each partition's owner, because a stream also pauses the partitions that it has handed over.
         return use.alone(() -> streams().stream()
                 .flatMap(stream -> stream.paused().stream().filter(partition -> stream.equals(owner(partition))))
                 .collect(Collectors.toUnmodifiableSet()));
@@ -325,7 +325,7 @@ final class RoutedConsumer implements Consumer {
         // This ends a poll in progress on another thread.
         home.close();
         Set<StreamConsumer> open;
-        synchronized (away) { // As its iterators need it: a poll may still be moving partitions.
+        synchronized (away) { // Iterating needs the map's lock, because a poll may still be moving partitions.
             open = Set.copyOf(away.values());
         }
         open.forEach(StreamConsumer::close);

@@ -9,8 +9,8 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The client's part of a login by password with SCRAM (RFC 5802, RFC 7677). The password never leaves it, and the
-/// broker has to prove to know the user.
+/// The client side of a SCRAM login (RFC 5802, RFC 7677). The password is never sent, and the broker must prove that it
+/// has the user's credentials.
 final class ScramExchange {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int NONCE_BYTES = 24;

@@ -6,16 +6,16 @@ import java.util.List;
 /// The progress and findings of a [TopicScrub].
 ///
 /// @param done whether all brokers that answered have finished
-/// @param silentBrokers have replicas, but are out of service, did not answer, or run a version that cannot scrub
+/// @param silentBrokers the brokers with replicas that are out of service, did not answer, or are too old to scrub
 public record ScrubProgress(boolean done, List<AtBroker> brokers, List<BrokerId> silentBrokers) {
     public ScrubProgress {
         brokers = List.copyOf(brokers);
         silentBrokers = List.copyOf(silentBrokers);
     }
 
-    /// One broker's part.
+    /// The scrub's progress on one broker.
     ///
-    /// @param damage the first 100 of `damageTotal`
+    /// @param damage the first 100 damaged segments; `damageTotal` counts all
     /// @param unread partitions whose replicas are out of service on this broker
     public record AtBroker(
             BrokerId broker,
@@ -32,6 +32,6 @@ public record ScrubProgress(boolean done, List<AtBroker> brokers, List<BrokerId>
 
     /// A damaged segment, with the offsets from `baseOffset` up to `nextOffset`.
     ///
-    /// @param indexOnly the batches are sound, and the broker rebuilds the index
+    /// @param indexOnly whether only the index is damaged, which the broker rebuilds
     public record Damage(PartitionRef partition, long baseOffset, long nextOffset, boolean indexOnly, String message) {}
 }

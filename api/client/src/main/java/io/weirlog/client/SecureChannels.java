@@ -51,7 +51,7 @@ final class SecureChannels {
         return address.channel().sslContext(context).intercept(new EngineFallback());
     }
 
-    /// Changes to the JDK's engine before the caller learns of a failed handshake and connects again.
+    /// Switches to the JDK's TLS engine if BoringSSL cannot connect, before the caller sees the error and reconnects.
     private final class EngineFallback implements ClientInterceptor {
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

@@ -28,7 +28,7 @@ public final class SelfService {
         return new Identity(answer.getUser(), answer.getRolesList(), answer.getSuperUser());
     }
 
-    /// Ends all logins by the former password, also this client's, and the tokens of [#createToken].
+    /// Changes the password, ends all logins with the old one (even this client's), and revokes self-issued tokens.
     ///
     /// @param password not kept; clear it afterwards
     /// @throws WeirlogException `NOT_ALLOWED` unless this client logs in by password

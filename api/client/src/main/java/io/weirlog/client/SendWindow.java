@@ -46,7 +46,7 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// The batch was not appended this time; it may be sent again.
     List<Ended<B>> refused(B batch);
 
-    /// The batch was not appended this time and never will be. Also for one that waits and is given up.
+    /// Reports that the batch was not appended and will not be retried. It may be in flight or awaiting a retry.
     List<Ended<B>> rejected(B batch);
 
     /// Returns whether a refused batch may be passed to [#split]: no copy can be in or reach the log, and it has not
@@ -63,7 +63,7 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// reported.
     List<Ended<B>> expired(B batch);
 
-    /// Whether nothing can be sent before [#begin].
+    /// Whether the window needs a producer identity from [#begin] before it can send.
     boolean needsProducer();
 
     /// Returns the producer identity, or empty if it is unset, renounced, or not needed without idempotence.

@@ -316,7 +316,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var isFinal = wasOpening
                 && RetryPolicy.DEFAULT.repeatable(problem, 1, Long.MAX_VALUE, random()) instanceof RetryPolicy.Fail;
         if (isFinal) {
-            // The broker refuses this client, whatever it sends.
+            // The broker has refused the stream itself, so fail all batches that would be routed to it.
             List.copyOf(active).stream()
                     .filter(lane -> routes.leadsTo(lane, stream))
                     .forEach(lane -> failWaiting(lane, problem));

@@ -33,7 +33,6 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
     /// Whether the identity is retired, because another producer may have the same id.
     private boolean renounced;
 
-    /// @param recordCount returns the number of records in a batch
     SequencedWindow(int sizeMax, ToIntFunction<B> recordCount) {
         super(sizeMax);
         this.recordCount = recordCount;

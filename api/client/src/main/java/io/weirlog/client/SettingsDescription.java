@@ -46,7 +46,7 @@ public record SettingsDescription(List<Setting> settings, List<Stored> stored, L
 
     /// Where a value comes from, in ascending order of precedence.
     public enum Source {
-        /// A source of a later version.
+        /// A source that this client version does not know.
         UNKNOWN,
         DEFAULT,
         FILE,
@@ -58,7 +58,7 @@ public record SettingsDescription(List<Setting> settings, List<Stored> stored, L
 
     /// How a key can change.
     public enum Scope {
-        /// Only in the node's own configuration, with a restart.
+        /// The key can change only in the node's own configuration, with a restart.
         RESTART,
         /// The key can change at run time, for the cluster.
         CLUSTER,

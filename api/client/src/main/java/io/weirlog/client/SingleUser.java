@@ -16,7 +16,7 @@ final class SingleUser {
         this.what = what;
     }
 
-    /// @throws IllegalStateException if another thread is using it, or it has ended
+    /// @throws IllegalStateException if another thread holds the guard, or the guard is closed
     <T> T alone(Supplier<T> action) {
         if (!lock.isHeldByCurrentThread()) {
             checkOpen();
@@ -53,7 +53,7 @@ final class SingleUser {
         lock.unlock();
     }
 
-    /// @throws IllegalStateException if it has ended
+    /// @throws IllegalStateException if the guard is closed
     void checkOpen() {
         if (ended) {
             throw new IllegalStateException("the " + what + " is closed");

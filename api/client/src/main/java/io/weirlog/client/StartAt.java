@@ -19,7 +19,7 @@ public sealed interface StartAt {
         }
     }
 
-    /// The first record at or after this time; the end if there is none.
+    /// The first record at or after this time; the log end if there is none.
     record AtTimestamp(Instant timestamp) implements StartAt {}
 
     static StartAt earliest() {

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// Whether a broker could be stopped now.
 ///
-/// @param safe no partition would become unavailable or have too few replicas in sync
+/// @param safe true if no partition would become unavailable or have too few replicas in sync
 /// @param unavailable the first few partitions that would have no leader
 /// @param underMinInSync the first few partitions that would have too few in-sync replicas for acks=all
 /// @param leadershipsToMove the number of leaderships that a drain must still move

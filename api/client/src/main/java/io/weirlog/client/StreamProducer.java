@@ -107,7 +107,7 @@ final class StreamProducer implements Producer {
     }
 
     private void awaitMemory(long bytes) throws InterruptedException {
-        // A callback that waited here would wait for itself: its own thread frees the memory.
+        // A callback must not wait for memory, because it runs on the sender thread, which frees the memory.
         var maxBlockNanos = sender.isSenderThread() ? 0 : options.maxBlock().toNanos();
         if (!accumulator.memory().reserve(bytes, maxBlockNanos)) {
             throw bufferIsFull();
@@ -195,7 +195,7 @@ final class StreamProducer implements Producer {
 
     private void onSender(Runnable task) {
         if (closing.get()) {
-            throw WeirlogException.of(Completions.closed()); // The sender may have ended.
+            throw WeirlogException.of(Completions.closed()); // A stopped sender would never run the task.
         }
         var done = new CompletableFuture<Void>();
         sender.post(() -> {

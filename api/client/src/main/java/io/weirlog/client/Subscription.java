@@ -28,10 +28,10 @@ final class Subscription {
                 // The consumer reads directly from leaders or nearby followers, so other brokers must redirect it.
                 .setRouting(Routing.ROUTING_LEADER_ONLY)
                 .setRack(options.rack())
-                // A seek to a damaged batch may have been lost with the stream before.
+                // At a damaged batch, have the broker validate the first read: the last stream may have lost the seek.
                 .setSeeksOnDamage(readings.stream().noneMatch(PartitionReading::isAtDamage))
                 .setCredit(credit)
-                // The last message may exceed the remaining credit by up to its own size.
+                // Cap the message size, because the last message may exceed the remaining credit by its own size.
                 .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)))
                 .build();
     }

@@ -3,7 +3,7 @@ package io.weirlog.client;
 import io.weirlog.common.TopicId;
 import java.util.List;
 
-/// A topic in full.
+/// A topic with its partitions and configs.
 ///
 /// @param partitions in order, from 0
 /// @param configs empty if a rule denies the caller `DESCRIBE_CONFIGS` on the topic, or with

@@ -7,7 +7,7 @@ public enum TransactionEnder {
     TIMEOUT,
     /// Another instance of the producer has taken over.
     TAKEOVER,
-    /// [Transactions#abort], or a tool of Kafka's.
+    /// An operator aborted the transaction, with [Transactions#abort] or one of Kafka's tools.
     OPERATOR,
     /// A value that this client version does not know.
     UNKNOWN

@@ -32,7 +32,7 @@ final class TransactionIdentity implements IdentitySource {
     @Override
     public boolean meet(String answering) {
         if (answering.isEmpty()) {
-            return false; // It does not say.
+            return false; // The broker reported no cluster id.
         }
         var isAnother = !clusterId.isEmpty() && !clusterId.equals(answering);
         clusterId = answering;

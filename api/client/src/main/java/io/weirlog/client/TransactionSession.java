@@ -35,9 +35,9 @@ final class TransactionSession {
     private final StreamProducer records;
     private final Duration requestTimeout;
     private Optional<ProducerIdentity> identity = Optional.empty();
-    /// A transaction of this identity may be open, and is to be aborted.
+    /// Whether a transaction of this producer identity may still be open, and must be aborted.
     private boolean unended;
-    /// Records of the last transaction may still arrive.
+    /// Whether delayed records of the last transaction may still reach a broker.
     private boolean uncertain;
     /// The fatal error that prevents further transactions.
     private @Nullable WeirlogException over;
@@ -86,7 +86,7 @@ final class TransactionSession {
         }
         var own = identity.orElseThrow();
         try {
-            // While the offsets are stored, the last records are written.
+            // Stop lingering, so that the last records are written while the offsets are committed.
             records.hurry();
             transaction.offsets().forEach(offsets -> coordinator.commitOffsets(own, offsets, options.timeout()));
             flush();
@@ -164,7 +164,7 @@ final class TransactionSession {
             unended = false;
             identity = Optional.of(next);
             if (uncertain && next.equals(own)) {
-                // The coordinator saw no record. Get a new epoch, or a delayed one would join the next transaction.
+                // The coordinator saw no record. Get a new epoch, or a delayed record would join the next transaction.
                 identity = Optional.empty();
                 identity = Optional.of(coordinator.init(timeout));
             }

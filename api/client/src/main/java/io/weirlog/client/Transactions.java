@@ -84,7 +84,7 @@ public final class Transactions {
                         : Optional.empty());
     }
 
-    /// An attempt without an answer may not have arrived, and the producer may have committed meanwhile.
+    /// Checks the outcome of an unanswered abort, which may have been lost while the producer committed.
     private boolean wasAborted(String transactionalId) {
         try {
             return describe(transactionalId).lastEndedBy().equals(Optional.of(TransactionEnder.OPERATOR));
@@ -92,7 +92,7 @@ public final class Transactions {
             if (e.code() != Status.Code.PERMISSION_DENIED) {
                 throw e;
             }
-            // The caller may abort without the right to describe. It gets the answer to its own request.
+            // The caller may be allowed to abort but not to describe. It then gets the abort's own error.
             return false;
         }
     }

@@ -77,17 +77,17 @@ public final class WeirlogClient implements AutoCloseable {
         return disks;
     }
 
-    /// Moves of partitions to other brokers.
+    /// Returns the API for moving partitions to other brokers.
     public Reassignments reassignments() {
         return reassignments;
     }
 
-    /// Rebalancing of the whole cluster.
+    /// Returns the API for rebalancing the whole cluster.
     public Rebalances rebalances() {
         return new Rebalances(calls);
     }
 
-    /// Restores from the archive.
+    /// Returns the API for backups and for restores from the archive.
     public Backups backups() {
         return new Backups(calls);
     }
@@ -102,7 +102,7 @@ public final class WeirlogClient implements AutoCloseable {
         return transactions;
     }
 
-    /// Work queues and their jobs.
+    /// Returns the API for work queues and their jobs.
     public Queues queues() {
         return queues;
     }
@@ -183,7 +183,7 @@ public final class WeirlogClient implements AutoCloseable {
     /// Closes the workers, producers and consumers of this client, as their own `close()` does, and the connections.
     @Override
     public void close() {
-        // Running jobs may still need the producers.
+        // Close the workers first, because their running jobs may still need the producers.
         workers.forEach(Worker::stop);
         List.copyOf(workers).forEach(Worker::close);
         List.copyOf(transactionalProducers).forEach(TransactionalProducer::close);
@@ -254,7 +254,7 @@ public final class WeirlogClient implements AutoCloseable {
 
         /// Logs in as this user with SCRAM, which never sends the password to a broker.
         ///
-        /// @throws IllegalArgumentException if either is empty
+        /// @throws IllegalArgumentException if the user name or the password is empty
         public Builder login(String user, char[] password) {
             this.login = Optional.of(ClientLogin.password(user, password));
             return this;

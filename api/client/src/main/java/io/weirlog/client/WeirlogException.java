@@ -149,7 +149,7 @@ public class WeirlogException extends RuntimeException {
         return problem.getReason();
     }
 
-    /// The gRPC status code of the same failure.
+    /// Returns the failure's gRPC status code.
     public final Status.Code code() {
         return Status.fromCodeValue(problem.getCode()).getCode();
     }

@@ -46,7 +46,7 @@ final class WorkLedger {
     private final Deque<Entry> unsent = new ArrayDeque<>();
     private final Deque<Sent> unconfirmed = new ArrayDeque<>();
 
-    /// The jobs that the current stream may still bring.
+    /// The number of jobs that the broker may still send on the current stream.
     private int credit;
 
     private long prefetchedBytes;
@@ -57,7 +57,7 @@ final class WorkLedger {
     private boolean streamHasRanges;
 
     /// @param window the most jobs that are prefetched or running
-    /// @param prefetchedBytesMax cancels the credit when it is reached; jobs in flight still arrive
+    /// @param prefetchedBytesMax the prefetched size at which the credit is cancelled; jobs in flight still arrive
     WorkLedger(int window, long prefetchedBytesMax) {
         this.prefetchedBytesMax = prefetchedBytesMax;
         this.window = window;
@@ -72,7 +72,7 @@ final class WorkLedger {
         }
     }
 
-    /// Notes that the current stream has brought ranges, so that its broker accepts them in updates too.
+    /// Records that the broker has sent jobs as ranges, which shows that it also accepts ranges of receipts.
     void rangesArrived() {
         streamHasRanges = true;
     }
@@ -87,7 +87,7 @@ final class WorkLedger {
         return Optional.of(job);
     }
 
-    /// A result with records was settled by their transaction. The stream gets it too, and stops extending the lease.
+    /// Queues a job's result. Even a result that a transaction has settled is sent, to stop the lease's extension.
     void finished(JobReceipt receipt, JobResult result) {
         running.remove(receipt);
         unsent.add(new Entry(receipt, result, result.records().isEmpty() ? Kind.RESULT : Kind.REPEATED));
@@ -109,8 +109,8 @@ final class WorkLedger {
 
     /// Returns the next message for the stream; empty if there is nothing to send.
     Optional<WorkUpdate> nextUpdate() {
-        // Credit follows the last result, so that the stream never holds more than the window.
-        // It also waits until half of the window is free: a small take costs the brokers nearly as much as a large one.
+        // Grant credit only with the last unsent result, so that the stream never holds more jobs than the window. Also
+        // wait until half the window is free, because a small take costs nearly as much as a large one.
         var more =
                 !wantsJobs() || prefetched.size() * 2 > window || isCancelling() || unsent.size() > UPDATE_RECEIPTS_MAX
                         ? 0
@@ -211,7 +211,7 @@ final class WorkLedger {
         return !stopping && prefetchedBytes < prefetchedBytesMax;
     }
 
-    /// Returns whether jobs of cancelled credit may still arrive. They would count against new credit.
+    /// Returns whether a credit cancellation is unconfirmed. Jobs that still arrive would count against new credit.
     boolean isCancelling() {
         return !unconfirmed.isEmpty() && unconfirmed.getFirst().id <= lastCancelId;
     }

@@ -203,7 +203,7 @@ final class WorkSession {
         }
     }
 
-    /// One stream. It opens without credit, so that moving on to the coordinator leaves no job behind.
+    /// One `Work` stream. It opens without credit, so that a redirect to the coordinator strands no leased job.
     private final class Call extends CallObserver<WorkRequest, Framed<WorkResponse>> {
         private final Address address;
         private final ManagedChannel channel;

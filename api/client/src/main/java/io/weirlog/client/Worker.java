@@ -60,7 +60,7 @@ public final class Worker implements AutoCloseable {
             session.run();
         } catch (InterruptedException | RuntimeException | Error e) {
             fail(e);
-            // No result can be settled any more.
+            // Interrupt the handlers, because their results can no longer be settled.
             handlers.forEach(Thread::interrupt);
         }
         onEnd.accept(this);

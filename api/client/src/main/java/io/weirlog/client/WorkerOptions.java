@@ -8,7 +8,7 @@ import java.time.Duration;
 /// WorkerOptions.builder("mail").concurrency(8).build();
 /// ```
 public final class WorkerOptions {
-    /// The brokers' limit for one stream.
+    /// The most jobs that a broker leases to one stream.
     private static final int JOBS_MAX = 10_000;
 
     private final String queue;

@@ -56,7 +56,7 @@ public final class AccessDecisions {
         var concerned = new ArrayList<AccessRule>();
         visit(
                 principal,
-                new TreeSet<>(claimedRoles), // In order, so that the same rule is always named.
+                new TreeSet<>(claimedRoles), // Sorted, so that the explanation always names the same rule.
                 type,
                 name,
                 rules -> rules.stream()
@@ -117,7 +117,7 @@ public final class AccessDecisions {
         }
     }
 
-    /// Goes through the rules about one resource.
+    /// Searches the rules of one resource for those that allow or deny the operation.
     private static final class Search implements Consumer<List<AccessRule>> {
         private final Operation operation;
         private final InetAddress host;

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 /// @param sha256 the hash of the text
 /// @param expiresAt in whole milliseconds
 /// @param description the token's purpose; may be empty
-/// @param selfIssued whether its user has created it: then it ends when the user's password changes
+/// @param selfIssued whether the user created the token, in which case a password change revokes it
 public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, String description, boolean selfIssued) {
     public static final int HASH_BYTES = 32;
 

@@ -11,7 +11,7 @@ public enum CapacityKey {
     /// The bytes that all replicas of the matching topics store.
     STORED_BYTES;
 
-    /// Returns the key's name in the contract, in errors and in metrics.
+    /// Returns the key's name in the gRPC API, in errors and in metrics.
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

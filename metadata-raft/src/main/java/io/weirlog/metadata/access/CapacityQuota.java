@@ -7,8 +7,8 @@ import java.util.TreeMap;
 
 /// Limits what a subject holds at one time. A [Quota] limits rates.
 ///
-/// @param limits positive, at least one, in the order of the keys
-/// @param owner the user whose share the subject's topics are; the limits apply to all other users too
+/// @param limits at least one limit, all positive, sorted by key
+/// @param owner the user who owns the topics' quota; the limits apply to all other users too
 public record CapacityQuota(CapacitySubject subject, Map<CapacityKey, Long> limits, Optional<String> owner) {
     public CapacityQuota {
         limits = Collections.unmodifiableMap(new TreeMap<>(limits));

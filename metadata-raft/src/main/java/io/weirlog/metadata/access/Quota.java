@@ -6,7 +6,7 @@ import java.util.Map;
 
 /// The rate limits of one quota entity.
 ///
-/// @param limits positive, at least one, in the order of the keys
+/// @param limits at least one limit, all positive, sorted by key
 public record Quota(QuotaEntity entity, Map<QuotaKey, Double> limits) {
     public Quota {
         var sorted = new EnumMap<QuotaKey, Double>(QuotaKey.class);

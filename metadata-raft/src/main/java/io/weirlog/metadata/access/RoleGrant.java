@@ -2,7 +2,7 @@ package io.weirlog.metadata.access;
 
 import java.util.Comparator;
 
-/// A user has a role, however the user logs in.
+/// The grant of a role to a user. It applies to every kind of login.
 public record RoleGrant(String role, String user) implements Comparable<RoleGrant> {
     private static final Comparator<RoleGrant> ORDER =
             Comparator.comparing(RoleGrant::role).thenComparing(RoleGrant::user);

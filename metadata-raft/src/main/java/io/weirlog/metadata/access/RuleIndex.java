@@ -42,7 +42,7 @@ final class RuleIndex {
         private final Map<String, List<AccessRule>> literal = new HashMap<>();
         private final List<Prefixed> prefixed = new ArrayList<>();
 
-        /// @param shorter the place of the longest other prefix that this one begins with, or [#NONE]
+        /// @param shorter the index of the longest other prefix that this one begins with, or [#NONE]
         private record Prefixed(String prefix, int shorter, List<AccessRule> rules) {}
 
         /// Adds a pattern's rules. Patterns must be added in sorted order.

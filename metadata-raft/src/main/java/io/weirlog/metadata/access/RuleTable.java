@@ -92,7 +92,7 @@ final class RuleTable {
         return changed.equals(roles) ? this : new RuleTable(ofUsers, ofRoles, changed, count);
     }
 
-    /// The role's rules and grants go with it, so a later role of that name starts without any.
+    /// Removes a role with its rules and grants, so that a later role of that name starts without any.
     RuleTable withoutRole(String role) {
         return new RuleTable(
                 ofUsers,

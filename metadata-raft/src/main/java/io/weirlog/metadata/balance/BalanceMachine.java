@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// In each round the caller surveys the brokers as [#needsSurvey] and [#needsDetails] say, calls [#step] with the same
 /// image, and carries out the effects in their order. Any effect may be lost.
 public final class BalanceMachine {
-    /// An operator who cancels needs time to switch `balance.auto` off.
+    /// The pause of automatic rebalances after a cancellation, which gives the operator time to disable `balance.auto`.
     private static final long AFTER_CANCEL_MILLIS = 3_600_000;
 
     private static final long WATCH_MILLIS = 10_000;
@@ -38,7 +38,7 @@ public final class BalanceMachine {
 
         record Heal(Replacements replacements) implements Effect {}
 
-        /// `balance.auto` has a reason to act, but no plan.
+        /// Warns that `balance.auto` should start a rebalance, but has found no plan.
         record Warn(String message) implements Effect {}
     }
 
@@ -48,7 +48,7 @@ public final class BalanceMachine {
     private final Durations<BrokerId> fenced = new Durations<>();
     private final Durations<BrokerId> away = new Durations<>();
     private final Durations<BrokerId> present = new Durations<>();
-    /// The brokers in service that did not answer the last survey. Not every round has one.
+    /// The unfenced brokers that did not answer the last survey. The list is kept for rounds without a survey.
     private List<BrokerId> silent = List.of();
 
     private final Healer healer = new Healer();
@@ -57,7 +57,7 @@ public final class BalanceMachine {
     /// The brokers that the active automatic rebalance empties.
     private final Durations<BrokerId> emptying = new Durations<>();
 
-    /// A dead broker that returns must open its logs, and the others of the same outage may be about to follow.
+    /// Replacements pause after a dead broker returns, because it must open its logs and others may return too.
     private long recoveringUntilMillis = Long.MIN_VALUE;
 
     private long overruledUntilMillis = Long.MIN_VALUE;
@@ -243,7 +243,7 @@ public final class BalanceMachine {
             triggers.add(new Trigger(
                     "a disk of broker " + full.getFirst() + " is filling up", List.of(), plan -> relieves(plan, full)));
         }
-        // The wait lets brokers that are added together share one plan.
+        // Wait until the broker has been present for a while, so that brokers added together share one plan.
         Imbalance.of(now.image())
                 .map(Imbalance::emptiest)
                 .filter(present.since(now.millis() - settings.patienceMillis())::contains)

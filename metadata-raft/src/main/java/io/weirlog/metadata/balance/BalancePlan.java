@@ -13,7 +13,7 @@ public sealed interface BalancePlan {
 
     /// @param moves at most one for each partition
     record Planned(List<Move> moves, List<DiskMove> diskMoves, List<Outcome> brokers) implements BalancePlan {
-        /// Returns the largest distance of an open broker from their mean, as a fraction of that mean.
+        /// Returns the largest relative deviation from the mean, among the brokers that accept replicas.
         public double spread(Function<Outcome, Share> when, ToLongFunction<Share> value) {
             var all = brokers.stream()
                     .filter(broker -> broker.role() == ClusterLoad.Role.OPEN)
@@ -30,7 +30,7 @@ public sealed interface BalancePlan {
 
     record Outcome(BrokerId broker, ClusterLoad.Role role, Share before, Share after) {}
 
-    /// @param trafficBytesPerSecond written to the broker's replicas, and sent to readers and followers
+    /// @param trafficBytesPerSecond the writes to the broker's replicas, plus what it sends to readers and followers
     record Share(int replicas, int leaders, long sizeBytes, long trafficBytesPerSecond) {
         static final Share NONE = new Share(0, 0, 0, 0);
 

@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 /// No partition ends with another number of replicas, or in fewer racks.
 public final class BalancePlanner {
     private static final double MIB = 1 << 20;
-    /// The dimensions are in the order of [Replica]'s weights. Traffic changes quickly, and leaderships even out
-    /// the rest without copies.
+    /// The dimensions are bytes, count and traffic, in the order of [Replica]'s weights. Traffic has a wider
+    /// tolerance, because it changes quickly and leadership moves can balance it without copying data.
     private static final List<Dimension> OF_REPLICAS = List.of(
             new Dimension(16, 0.05, MIB, false), new Dimension(1, 0.05, 1, true), new Dimension(1, 0.15, MIB, false));
 

@@ -14,13 +14,13 @@ import java.util.Optional;
 
 /// The planner's input.
 ///
-/// @param brokers all that the partitions name
+/// @param brokers must include every broker that hosts a replica of `partitions`
 /// @param diskPercent how full a plan may make a disk
 public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int diskPercent) {
     public enum Role {
         /// The broker can gain and lose replicas.
         OPEN,
-        /// Keeps its replicas and takes no others: it is cordoned, or a disk has failed.
+        /// The broker keeps its replicas but gets no new ones, because it is cordoned or has a failed disk.
         CLOSED,
         /// The broker is fenced, draining or silent, and keeps its replicas.
         AWAY,
@@ -66,7 +66,7 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
                         survey.disks(broker.id()),
                         survey.of(broker.id()).map(Survey.Report::replicas).orElseGet(Map::of)))
                 .toList();
-        // A former leader's rate fades as the new one's rises, so their sum stays right.
+        // Sum a partition's traffic over all brokers: a former leader's rate fades as the new leader's rises.
         var traffic = new HashMap<TopicPartition, Survey.Traffic>();
         for (var report : survey.reports().values()) {
             report.traffic().forEach((id, rate) -> traffic.merge(id, rate, Survey.Traffic::plus));
@@ -95,7 +95,7 @@ public record ClusterLoad(List<Broker> brokers, List<Partition> partitions, int 
         return new ClusterLoad(brokers, partitions, diskPercent);
     }
 
-    /// Whether a move could finish: it needs a leader, and all replicas that stay in sync.
+    /// Whether a move could finish: the partition has a leader, and its replicas outside `except` are in sync.
     static boolean isInSync(PartitionImage partition, List<BrokerId> except) {
         return partition.leader().isPresent()
                 && partition.settledReplicas().stream()

@@ -3,10 +3,10 @@ package io.weirlog.metadata.balance;
 /// One kind of load that a [Leveler] evens out.
 ///
 /// @param tolerance the distance from the mean that counts as even, as a fraction of it
-/// @param meanMin a lower mean counts as this one, because tiny loads are not worth a move
-/// @param whole whether the loads are counts, for which the whole numbers next to the mean are even
+/// @param meanMin the lower bound applied to the mean, because tiny loads are not worth a move
+/// @param whole whether the loads are counts, so that both integers next to the mean count as balanced
 record Dimension(double importance, double tolerance, double meanMin, boolean whole) {
-    /// The loads that count as even.
+    /// The range of loads that count as balanced.
     record Band(double low, double high, double scale, double importance) {
         double excess(double load) {
             return load > high ? load - high : load < low ? low - load : 0;
@@ -17,7 +17,7 @@ record Dimension(double importance, double tolerance, double meanMin, boolean wh
             return importance * excess * excess;
         }
 
-        /// Returns the weight that brings the first of two bins into the band.
+        /// Returns how much load must move between two bins until one that is outside the band reaches it.
         double needed(double from, double to) {
             return from > high && to < low ? Math.min(from - high, low - to) : Math.max(from - high, low - to);
         }

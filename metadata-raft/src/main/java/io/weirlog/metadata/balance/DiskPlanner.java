@@ -69,7 +69,7 @@ final class DiskPlanner {
         return planned;
     }
 
-    /// A replica that arrives goes to the disk with most room, as in [MoveQueue].
+    /// Returns the broker's disks after the moves. A new replica goes to the disk with most room, as in [MoveQueue].
     private static List<Directory> after(List<Move> moves, ClusterLoad.Broker broker, int diskPercent) {
         var directories = new LinkedHashMap<String, Directory>();
         broker.disks().stream()
@@ -111,7 +111,7 @@ final class DiskPlanner {
             for (var log : from.logs) {
                 var to = Collections.min(directories, bySurplus);
                 long bytes = log.sizeBytes();
-                // Both disks must come clearly nearer to their targets.
+                // A move must bring both disks clearly nearer to their target sizes.
                 boolean helps = bytes > 0 && bytes <= Math.min(from.surplusBytes(), -to.surplusBytes()) / 2 * 3;
                 if (helps && bytes <= to.roomBytes && !(from.isEven() && to.isEven())) {
                     from.add(-bytes);

@@ -34,7 +34,7 @@ final class DiskQueue {
         return inFlight.isEmpty();
     }
 
-    /// A broker copies one replica at a time.
+    /// Returns the size of the largest move in flight. No sum is needed, because a broker copies one replica at a time.
     long largestBytes() {
         return inFlight.stream().mapToLong(DiskMove::sizeBytes).max().orElse(0);
     }
@@ -55,7 +55,7 @@ final class DiskQueue {
                 .isEmpty();
         inFlight.removeIf(obsolete);
         waiting.removeIf(obsolete);
-        // A report lacks a replica for a moment while it changes disks, and longer while its broker restarts.
+        // Do not give up at once: reports omit a replica while it changes disks, and while its broker restarts.
         obstructed.update(
                 inFlight.stream().filter(move -> !isPossible(survey, move)).toList(), now.millis());
         drop(obstructed.since(now.millis() - now.settings().patienceMillis())::contains);
@@ -93,7 +93,7 @@ final class DiskQueue {
                 .toList();
     }
 
-    /// A request for a replica's current directory cancels its move.
+    /// Returns the requests that cancel the moves in flight, by naming each replica's current directory.
     List<Placement> cancels() {
         return inFlight.stream()
                 .map(move -> new Placement(move.broker(), move.partition(), move.from()))

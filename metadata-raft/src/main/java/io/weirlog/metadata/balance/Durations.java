@@ -16,7 +16,7 @@ final class Durations<T> {
         things.forEach(thing -> sinceMillis.putIfAbsent(thing, nowMillis));
     }
 
-    /// Returns the things for which it has held since that time or longer.
+    /// Returns the items for which the condition has held since `millis` or earlier.
     List<T> since(long millis) {
         return sinceMillis.entrySet().stream()
                 .filter(entry -> entry.getValue() <= millis)

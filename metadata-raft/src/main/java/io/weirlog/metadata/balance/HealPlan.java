@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /// The replacements of offline replicas. Partitions are planned independently, so one without a destination does not
 /// block the others.
 ///
-/// @param moves those of the partitions with the fewest in-sync replicas first. The move of a partition that is being
+/// @param moves sorted by the number of in-sync replicas, fewest first. The move of a partition that is being
 ///     reassigned leads from its present target to a new one
 /// @param blocked the replicas that stay, with the reasons
 public record HealPlan(List<Move> moves, Map<ReplicaId, Obstacle> blocked) {

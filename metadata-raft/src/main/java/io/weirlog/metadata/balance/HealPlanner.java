@@ -18,7 +18,7 @@ import java.util.function.IntPredicate;
 /// Makes one [HealPlan].
 ///
 /// A new target differs from the former one only in offline replicas. The metadata drop an original replica when the
-/// whole target is in sync. So a partition with two offline replicas and one place gets a further copy, and keeps both.
+/// whole target is in sync. So if only one of two offline replicas can be replaced, both stay beside the new replica.
 final class HealPlanner {
     private final MetadataImage image;
     private final Survey survey;
@@ -38,7 +38,7 @@ final class HealPlanner {
         this.halfFenced = isHalfFenced(image);
     }
 
-    /// Fenced brokers without replicas do not count.
+    /// Whether at least half of the brokers are fenced. Fenced brokers without replicas are ignored.
     static boolean isHalfFenced(MetadataImage image) {
         return image.brokers().stream()
                         .filter(broker -> broker.fenced() && image.state().replicaCount(broker.id()) > 0)
@@ -113,7 +113,7 @@ final class HealPlanner {
         if (halfFenced) {
             return Optional.of(Obstacle.HALF_FENCED);
         }
-        // A new target drops an added replica at once. An eligible one is among the few complete copies (R11).
+        // A new target drops an adding replica at once, so keep an eligible one: few others have all records (R11).
         return partition.addingReplicas().stream()
                 .filter(broker -> gone.contains(broker)
                         ? partition.eligibleLeaderReplicas().contains(broker)

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// Replaces the replicas that have been offline for `balance.dead.broker.timeout`. It uses ordinary reassignments, so
-/// it needs no rebalance and waits for none. It keeps only times: each survey leads to a new [HealPlan].
+/// it needs no rebalance and waits for none. It keeps only timers, and makes a new [HealPlan] from each survey.
 final class Healer {
     /// A time in the distant past that can be subtracted from a clock reading without overflow.
     private static final long NEVER = Long.MIN_VALUE / 2;

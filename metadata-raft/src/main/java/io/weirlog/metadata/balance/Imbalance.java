@@ -6,11 +6,11 @@ import io.weirlog.metadata.image.RebalanceImage;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// A broker that takes replicas, but has less than half of its share: usually a new one.
+/// A broker that accepts replicas but has less than half of the mean replica count, usually because it is new.
 ///
-/// @param evenReplicas the mean of the brokers that take replicas
+/// @param evenReplicas the mean replica count of the brokers that accept replicas
 public record Imbalance(BrokerId emptiest, int replicas, int evenReplicas) {
-    /// Empty while a rebalance is active.
+    /// Returns the cluster's imbalance, or empty if there is none or a rebalance is active.
     public static Optional<Imbalance> of(MetadataImage image) {
         var state = image.state();
         if (state.rebalance().filter(RebalanceImage::isActive).isPresent()) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// The placement that the planner works on, with the rules that no move may break. Brokers are indexes into
 /// [ClusterLoad#brokers].
 final class Layout {
-    /// Even the move of an empty replica interrupts its clients for a moment.
+    /// The fixed cost of a move, because even moving an empty replica interrupts its clients for a moment.
     private static final int MOVE_COST_BYTES = 64 * 1024;
 
     final Node[] nodes;
@@ -21,9 +21,9 @@ final class Layout {
 
     static final class Node {
         final ClusterLoad.Broker broker;
-        /// A broker without a rack has a number of its own.
+        /// The number of the broker's rack. A broker without a rack counts as a rack of its own.
         final int rack;
-        /// No replica spans two disks.
+        /// The largest replica that fits on one of the broker's disks, because a replica cannot span disks.
         final long replicaBytesMax;
 
         boolean open;
@@ -73,7 +73,7 @@ final class Layout {
             return 1;
         }
 
-        /// A partition that changes anyway needs no further move.
+        /// Prefers a partition that the plan already changes, because changing its leader then adds no move.
         @Override
         boolean prefers(int broker) {
             return leader != 0 || !Arrays.equals(brokers, original);
@@ -91,7 +91,7 @@ final class Layout {
         private final int[] brokers;
         private final int slot;
         private final boolean movable;
-        /// The topic's replicas on each broker; empty for a topic that is too small to crowd one.
+        /// The topic's replica count on each broker; empty if the topic is too small to crowd a broker.
         private final int[] ofTopic;
 
         Replica(Placed placed, int slot, int[] ofTopic) {
@@ -135,7 +135,7 @@ final class Layout {
             return count;
         }
 
-        /// A replica that is copied anyway can go elsewhere for nothing.
+        /// A replica's size counts only if the move adds a copy. Redirecting a planned copy transfers no more data.
         @Override
         double cost(int broker) {
             return isCopy(broker) && !isCopy(broker()) ? (double) (sizeBytes + MOVE_COST_BYTES) : MOVE_COST_BYTES / 2.0;

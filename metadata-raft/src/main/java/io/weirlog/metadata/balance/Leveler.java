@@ -18,16 +18,16 @@ import java.util.stream.IntStream;
 /// exchange. Each trade lowers the penalty, so the search ends. It stops at the edge of the band, which keeps the
 /// cost near the least possible.
 final class Leveler {
-    /// The band is narrower than the tolerance, so that a little drift does not call for the next plan.
+    /// The search aims at this fraction of the tolerance, so that a little drift does not trigger another plan.
     private static final double AIM = 0.98;
-    /// A heavier item would do little more than exchange the loads of two bins.
+    /// The largest share of two bins' load difference that may move. More would merely swap their loads.
     private static final double GAP_SHARE_MAX = 0.75;
     private static final double GAIN_MIN = 1e-12;
     private static final int ROUNDS_MAX = 20;
-    /// Most trades are made for the first dimension, where any item serves. The others need rare items.
+    /// The items sampled for a trade. Any item suits the first, most traded dimension, but few suit the others.
     private static final int FIRST_SAMPLE = 24;
     private static final int LATER_SAMPLE = 512;
-    /// Bounds the time for any input. The plan is then valid, but less even.
+    /// Limits the items examined, to bound the planning time. A plan that hits the limit is valid, but less balanced.
     private static final long LOOKS_MAX = 200_000_000;
 
     /// Something that can move between bins.
@@ -46,7 +46,7 @@ final class Leveler {
         /// Returns the price of the move, above 0.
         abstract double cost(int bin);
 
-        /// Whether the move has a merit that the weights do not show.
+        /// Whether to favour the move to this bin for a reason other than the item's weights.
         abstract boolean prefers(int bin);
 
         abstract void go(int bin);
@@ -176,7 +176,7 @@ final class Leveler {
 
     private boolean give(Bin from, Bin to, int dimension) {
         double weightMax = GAP_SHARE_MAX * (from.load[dimension] - to.load[dimension]);
-        // A heavier item overshoots the edge of the band, and that part of its copy is wasted.
+        // An item heavier than `needed` overshoots the edge of the band, so part of its copy is wasted.
         double needed = bands[dimension].needed(from.load[dimension], to.load[dimension])
                 + from.load[dimension] / Math.max(1, from.items.size());
         var chosen = best(from, to, dimension == 0 ? FIRST_SAMPLE : LATER_SAMPLE, item -> {
@@ -194,7 +194,7 @@ final class Leveler {
         return chosen.isPresent();
     }
 
-    /// Tries the item that is nearest to half the gap above the receiver's lightest one, with each item in return.
+    /// Tries to swap two items. `from` gives the item whose weight is nearest to `to`'s lightest plus half the gap.
     private boolean exchange(Bin from, Bin to, int dimension) {
         if (dimensions.get(dimension).whole()) {
             return false;
@@ -211,7 +211,7 @@ final class Leveler {
         double firstGain = gain(given.get(), from, to);
         move(given.get(), from, to);
         var taken = best(to, from, LATER_SAMPLE, item -> {
-            // Two copies are too dear for a small difference.
+            // A swap costs two copies, so it must shift at least a fifth of the first item's weight.
             double net = weight - item.weights[dimension];
             return net >= weight / 5 && net <= GAP_SHARE_MAX * gap
                     ? (firstGain + gain(item, to, from) - GAIN_MIN) / item.cost(from.index)
@@ -249,8 +249,8 @@ final class Leveler {
         return gain;
     }
 
-    /// Returns the cosine between the item's weights and the gaps of the two bins. Items that point along the gaps
-    /// close all of them with the same copies.
+    /// Returns the cosine similarity of the item's weights and the two bins' load differences. Moving an item with
+    /// a high value narrows the differences in all dimensions at once.
     private double alignment(Item item, Bin from, Bin to) {
         double product = 0;
         double weights = 0;

@@ -40,7 +40,7 @@ final class MoveQueue {
 
     /// Returns the moves that can start beside those in flight.
     ///
-    /// @param directories gets the data directory of each new replica
+    /// @param directories an output list that receives the data directory of each new replica
     List<Move> next(
             BalanceMachine.Input now, List<Move> inFlight, int perBroker, List<BalanceMachine.Placement> directories) {
         var busy = new HashMap<BrokerId, Integer>();
@@ -123,7 +123,7 @@ final class MoveQueue {
         move.adding().forEach(broker -> arriving.merge(broker, move.sizeBytes(), Long::sum));
     }
 
-    /// Disks may have filled since the plan was made.
+    /// Whether the bytes still fit on one of the broker's disks, which may have filled since the plan was made.
     private static boolean fits(BalanceMachine.Input now, BrokerId broker, long bytes) {
         return now.survey().disks(broker).stream()
                 .anyMatch(disk -> disk.isOpen() && disk.roomBytes(now.settings().diskPercent()) >= bytes);

@@ -9,7 +9,7 @@ public enum Obstacle {
     NO_SOURCE,
     /// The partition's reassignment has added a replica that is out of service and must stay for now.
     ADDED_REPLICA_AWAY,
-    /// Half of the brokers are fenced. Copies would overload the rest.
+    /// At least half of the brokers are fenced, so copying their replicas would overload the others.
     HALF_FENCED,
     /// An operator has paused or cancelled the automatic rebalance that empties the replica's broker.
     REBALANCE_STOPPED

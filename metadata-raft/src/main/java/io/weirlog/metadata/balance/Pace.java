@@ -2,18 +2,18 @@ package io.weirlog.metadata.balance;
 
 import java.util.OptionalLong;
 
-/// Slows a rebalance down while appends take longer than before it. Each step halves or doubles both the rate of copies
-/// and the number of moves in flight. The latency may have another cause, so the slowest pace must still finish:
-/// the rate rises while copies are overdue. Clients may write more than when the plan was made.
+/// Throttles a rebalance while the append latency is above its earlier baseline. Each step halves or doubles both the
+/// copy rate and the number of moves in flight. The latency may have another cause, and clients may write more than
+/// planned, so the rate rises while copies are overdue. That lets even the slowest pace finish.
 final class Pace {
-    /// Brokers report the last 5 to 10 seconds.
+    /// The least time between two changes of pace, because brokers report the latency of the last 5 to 10 seconds.
     static final long STEP_MILLIS = 5_000;
 
     private static final int HALVINGS_MAX = 4;
     static final int MOVES_PER_BROKER_MAX = 16;
-    /// The baseline of a cluster that was idle at the start.
+    /// The baseline latency for a cluster that was idle when the rebalance started.
     private static final long IDLE_MICROS = 20_000;
-    /// The percentile of a healthy broker varies by this much.
+    /// The normal variation of a healthy broker's 99th percentile of append latency.
     private static final long NOISE_MICROS = 1_000;
     private static final long UNLIMITED_BYTES_PER_SECOND = 256L << 20;
     private static final long OVERDUE_SECONDS_MIN = 120;
@@ -59,9 +59,9 @@ final class Pace {
         return MOVES_PER_BROKER_MAX >> halvings;
     }
 
-    /// Returns the limit on each broker's copies; empty at the full pace.
+    /// Returns each broker's reassignment throttle, or empty at the full pace.
     ///
-    /// @param writtenBytesPerSecond to the moving partitions of one leader. A slower copy would never catch up
+    /// @param writtenBytesPerSecond the write rate of one leader's moving partitions, which a copy must exceed
     OptionalLong bytesPerSecond(Survey survey, long writtenBytesPerSecond) {
         long full = survey.highest(Survey.Report::moveBytesPerSecond).orElse(UNLIMITED_BYTES_PER_SECOND);
         long dueSeconds = Math.max(OVERDUE_SECONDS_MIN, 2 * (copyingBytes << HALVINGS_MAX) / full);

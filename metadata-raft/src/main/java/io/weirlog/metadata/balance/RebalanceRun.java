@@ -52,7 +52,7 @@ final class RebalanceRun {
     private long planWantedMillis;
     private OptionalLong blockedMillis = OptionalLong.empty();
     private boolean planned;
-    /// Whether the plan could not use the partitions that were moving.
+    /// Whether the plan left out partitions that were already moving, so that another plan must follow.
     private boolean partial;
     private long skippedPartitions;
     private String replanReason = "";
@@ -71,7 +71,7 @@ final class RebalanceRun {
     /// Returns the rebalance's next state.
     ///
     /// @param missing the brokers that have been down only briefly
-    /// @param directories gets the requests to brokers
+    /// @param directories an output list that receives the directory placements to request from brokers
     RebalanceImage step(Input now, RebalanceImage rebalance, List<BrokerId> missing, List<Placement> directories) {
         var step = new Step(now, rebalance);
         var surveyedFor = stage;
@@ -79,7 +79,7 @@ final class RebalanceRun {
         boolean gaveUp = step.settle();
         step.followRoles();
         if (step.state == State.PAUSED) {
-            planWantedMillis = now.millis(); // A pause uses up no patience.
+            planWantedMillis = now.millis(); // Restart the wait for missing brokers after a pause.
         }
         // A plan needs a survey with details, and metadata without the moves that were given up.
         if (step.state == State.RUNNING && stage == surveyedFor && !gaveUp) {
@@ -214,7 +214,7 @@ final class RebalanceRun {
             }
         }
 
-        /// A plan that is made during a restart would leave that broker and its partitions out.
+        /// Names the broker or replicas to wait for, because a plan made during a restart would leave them out.
         private Optional<String> awaited(List<BrokerId> missing) {
             if (now.millis() - planWantedMillis >= now.settings().patienceMillis()) {
                 return Optional.empty();
@@ -287,7 +287,7 @@ final class RebalanceRun {
         }
 
         RebalanceImage result() {
-            // The end of a rebalance would cancel its moves.
+            // Stay active while a move may hold the last good copy of a batch, because ending would cancel the move.
             inFlight.stream().filter(this::mayHaveLastGoodCopy).findFirst().ifPresent(move -> {
                 state = rebalance.state();
                 note = "waiting for the repair of " + MoveQueue.name(now.image(), move);

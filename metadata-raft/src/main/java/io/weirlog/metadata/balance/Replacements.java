@@ -13,7 +13,7 @@ import java.util.Optional;
 /// @param planned the metadata that they were planned from
 /// @param settled whether none of their partitions was moving. Otherwise all were, and get new targets
 public record Replacements(MetadataImage planned, List<RebalanceImage.Move> moves, boolean settled) {
-    /// Returns the command for the partitions that have not changed since, because a survey can take seconds.
+    /// Builds the command. It omits partitions that have changed since the plan, as a survey can take seconds.
     public Optional<MetadataCommand.AlterReassignments> command(MetadataImage latest, RequestId id) {
         var valid = moves.stream()
                 .filter(move -> latest.partition(move.partition()).equals(planned.partition(move.partition())))

@@ -17,8 +17,8 @@ public record Survey(Map<BrokerId, Report> reports) {
     public static final Survey NONE = new Survey(Map.of());
 
     /// @param replicas and `traffic` are empty unless details were asked for
-    /// @param recentMicros the 99th percentile of appends in the last seconds; empty if there were too few
-    /// @param usualMicros its median over the last minute
+    /// @param recentMicros the 99th percentile of append latency in the last seconds; empty if there were too few
+    /// @param usualMicros the median of that percentile over the last minute
     /// @param moveBytesPerSecond the configured rate of moves; empty means no limit
     /// @param damaged the replicas that wait for a repair
     public record Report(
@@ -32,7 +32,7 @@ public record Survey(Map<BrokerId, Report> reports) {
 
     /// A data directory.
     ///
-    /// @param freeBytes without `disk.reserve`
+    /// @param freeBytes the free space minus `disk.reserve`
     /// @param late whether it hangs, or has missed a deadline lately
     public record Disk(String path, long totalBytes, long freeBytes, boolean cordoned, boolean failed, boolean late) {
         /// A disk sheds replicas once it exceeds the planner's fill limit by this many percentage points.
@@ -55,7 +55,7 @@ public record Survey(Map<BrokerId, Report> reports) {
     /// @param disk the path of its data directory
     public record Replica(long sizeBytes, String disk) {}
 
-    /// Clients' bytes per second.
+    /// The bytes per second that clients write to and read from a partition.
     public record Traffic(long written, long read) {
         public static final Traffic NONE = new Traffic(0, 0);
 

@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Users, tokens, rules and quotas, as snapshots, events and commands hold them.
+/// Encodes users, tokens, rules and quotas for snapshots, events and commands.
 final class AccessRecords {
     static final StoredEnum<ScramMechanism, AccessMechanism> MECHANISMS =
             new StoredEnum<>(ScramMechanism.class, AccessMechanism.class, "ACCESS_MECHANISM_");

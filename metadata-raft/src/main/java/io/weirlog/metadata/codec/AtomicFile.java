@@ -17,8 +17,7 @@ public final class AtomicFile {
         write(file, content, file.resolveSibling(file.getFileName() + ".tmp"));
     }
 
-    /// @param temporary where to write first, in the same file system. A process that is killed may leave it
-    ///     behind.
+    /// @param temporary the file to write first, in the same file system. A killed process may leave it behind
     public static void write(Path file, byte[] content, Path temporary) throws IOException {
         var directory = file.toAbsolutePath().getParent();
         if (directory == null) {
@@ -36,7 +35,7 @@ public final class AtomicFile {
         syncDirectory(directory);
     }
 
-    /// Makes the names in `directory` durable.
+    /// Syncs `directory`, so that created and renamed files survive a power failure.
     public static void syncDirectory(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Capacity quotas, as snapshots, events and commands hold them.
+/// Encodes capacity quotas for snapshots, events and commands.
 final class CapacityRecords {
     private static final StoredEnum<CapacityKey, AccessCapacityKey> KEYS =
             new StoredEnum<>(CapacityKey.class, AccessCapacityKey.class, "ACCESS_CAPACITY_KEY_");

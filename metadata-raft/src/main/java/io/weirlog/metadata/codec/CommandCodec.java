@@ -40,7 +40,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Commands as entries of the log: `CommandRecord` of `weirlog.storage.v1`.
+/// Encodes commands for the Raft log, as `CommandRecord` of `weirlog.storage.v1`.
 public final class CommandCodec {
     private CommandCodec() {}
 
@@ -90,8 +90,7 @@ public final class CommandCodec {
         return record.build().toByteArray();
     }
 
-    /// @throws MalformedRecordException if the bytes are damaged or hold a command that this version does not
-    ///     know
+    /// @throws MalformedRecordException if the bytes are damaged or hold a command that this version does not know
     public static MetadataCommand decode(ByteBuffer bytes) throws MalformedRecordException {
         CommandRecord record;
         try {

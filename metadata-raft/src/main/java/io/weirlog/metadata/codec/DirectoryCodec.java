@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// The data directories of replicas, in commands, events and snapshots.
+/// Encodes the data directories of replicas for commands, events and snapshots.
 final class DirectoryCodec {
     private DirectoryCodec() {}
 

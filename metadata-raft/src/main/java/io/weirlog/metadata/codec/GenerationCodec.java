@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// The generations of data directories, in commands, events and snapshots.
+/// Encodes the generations of data directories for commands, events and snapshots.
 final class GenerationCodec {
     private GenerationCodec() {}
 

@@ -17,7 +17,7 @@ import io.weirlog.storage.v1.StateHashRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Commands about nodes.
+/// Encodes the commands about brokers and controllers.
 final class NodeCodec {
     private static final StoredEnum<CordonAction, io.weirlog.storage.v1.CordonAction> CORDON_ACTIONS =
             new StoredEnum<>(CordonAction.class, io.weirlog.storage.v1.CordonAction.class, "CORDON_ACTION_");

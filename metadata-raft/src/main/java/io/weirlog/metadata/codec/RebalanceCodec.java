@@ -12,7 +12,7 @@ import io.weirlog.storage.v1.StoredRebalanceState;
 import java.util.ArrayList;
 import java.util.OptionalLong;
 
-/// A rebalance in commands, events and snapshots.
+/// Encodes a rebalance for commands, events and snapshots.
 final class RebalanceCodec {
     private static final StoredEnum<RebalanceImage.State, StoredRebalanceState> STATES =
             new StoredEnum<>(RebalanceImage.State.class, StoredRebalanceState.class, "STORED_REBALANCE_STATE_");

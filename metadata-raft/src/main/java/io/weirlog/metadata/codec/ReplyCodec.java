@@ -19,7 +19,7 @@ import io.weirlog.storage.v1.TopicDeletedRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 
-/// The machine's answers: `ReplyRecord` of `weirlog.storage.v1`.
+/// Encodes the state machine's replies as `ReplyRecord` of `weirlog.storage.v1`.
 public final class ReplyCodec {
     private static final String REASON_PREFIX = "REJECT_REASON_";
     private static final String RESULT_PREFIX = "ELECTION_RESULT_";
@@ -30,8 +30,7 @@ public final class ReplyCodec {
         return record(reply).toByteArray();
     }
 
-    /// @throws MalformedRecordException if the bytes are damaged or hold an answer that this version does not
-    ///     know
+    /// @throws MalformedRecordException if the bytes are damaged or hold a reply that this version does not know
     public static MetadataReply decode(ByteBuffer bytes) throws MalformedRecordException {
         try {
             return reply(ReplyRecord.parseFrom(bytes));

@@ -69,7 +69,7 @@ public final class SnapshotCodec {
         }
     }
 
-    /// SHA-256 of the state in hexadecimal: voters at the same log index have the same (M2).
+    /// Returns the state's SHA-256 in hexadecimal, which is equal on all voters at the same log index (M2).
     public static String hash(MetadataState state) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(body(state)));

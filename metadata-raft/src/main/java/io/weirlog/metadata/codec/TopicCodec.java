@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Commands about topics.
+/// Encodes the commands about topics.
 final class TopicCodec {
     private TopicCodec() {}
 

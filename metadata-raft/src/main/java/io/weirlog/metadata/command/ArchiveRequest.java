@@ -16,22 +16,22 @@ public sealed interface ArchiveRequest {
     /// Names the cluster's folder in the store. The first claim wins, and later ones change nothing.
     record Claim(String prefix) implements ArchiveRequest {}
 
-    /// Lets this cluster delete the objects of a former cluster that none of its own heads names.
+    /// Lets this cluster delete the objects in a former cluster's folder that its own archive does not refer to.
     record Adopt(String prefix) implements ArchiveRequest {}
 
-    /// Gives the cluster a new folder if it still has `from`. Its heads keep naming objects in the former one.
+    /// Switches the archive's folder if it is still `from`. Existing objects stay there, and remain in use.
     record Move(String from, String to) implements ArchiveRequest {}
 
-    /// Replaces heads with those of another history, all or none.
+    /// Atomically replaces partitions' archive heads with those that a diverged metadata history has written.
     ///
-    /// @param changes each with the last leader epoch of its archived records
+    /// @param changes the new heads, each with the last leader epoch of its archived records
     record TakeHeads(List<HeadChange> changes) implements ArchiveRequest {
         public TakeHeads {
             changes = List.copyOf(changes);
         }
     }
 
-    /// Replaces heads, each by a compare-and-set of its own.
+    /// Replaces partitions' archive heads, each with a separate compare-and-set.
     ///
     /// @param changes at most `MetadataLimits.HEADS_PER_COMMAND_MAX`
     record Commit(List<HeadChange> changes) implements ArchiveRequest {
@@ -43,7 +43,7 @@ public sealed interface ArchiveRequest {
     /// @param head the new head, with the version of the head that it replaces
     record HeadChange(TopicPartition partition, LeaderEpoch leaderEpoch, ArchiveHead head) {}
 
-    /// Deletes the records before `start` without a request to the store. A start beyond the end moves the end too.
+    /// Deletes the records before `start`, in the metadata only. A start beyond the archive's end also moves it.
     ///
     /// @param start not after the high watermark
     /// @param epochBefore the leader epoch of the offset before `start`, if the leader's log has it
@@ -57,7 +57,7 @@ public sealed interface ArchiveRequest {
     /// @param archiveId the archive id of the source; ignored without heads
     /// @param firstEpoch the first leader epoch of all partitions, after the epochs of all archived records
     /// @param nextProducerIdMin keeps new producers from getting the ids in archived batches
-    /// @param origin absent below feature level 4. It needs heads only if `heads` is empty
+    /// @param origin the source checkpoint; absent below feature level 4. It needs heads only if `heads` is empty
     record RestoreTopic(
             NewTopic topic,
             TopicId archiveId,

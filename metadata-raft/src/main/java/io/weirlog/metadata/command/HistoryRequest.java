@@ -22,7 +22,7 @@ public sealed interface HistoryRequest {
     /// @param seen the position that a node has presented; empty for `force-single`
     /// @param nowMillis the proposer's time, from which the new ids and epochs are derived
     record Open(Optional<HistoryPosition> seen, long nowMillis) implements HistoryRequest {
-        /// Also pauses the writes to tiered topics. No history contains the position, because era ids are random.
+        /// Opens a recovery that pauses writes to tiered topics. Era ids are random, so no history contains era 0.
         public static Open forNewerHeads(long seenIndex, long nowMillis) {
             return new Open(Optional.of(new HistoryPosition(0, 0, seenIndex)), nowMillis);
         }
@@ -69,11 +69,11 @@ public sealed interface HistoryRequest {
     }
 
     enum Step {
-        /// The leader has all records of this foreign log.
+        /// The leader has all records of this log from another history, so its replica may follow.
         ADMIT,
-        /// No leader has all records of this foreign log.
+        /// No leader has all records of this log from another history, so the partition must stop.
         STOP,
-        /// This log continues the others.
+        /// This log contains the other logs' records, so its broker becomes the leader.
         LEAD,
         /// This log contradicts the most complete one.
         CONFLICT,

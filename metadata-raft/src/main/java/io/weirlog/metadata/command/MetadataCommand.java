@@ -135,11 +135,11 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /// Sets and removes the run-time values of node keys.
+    /// Sets and removes run-time node settings.
     ///
     /// @param node empty for the whole cluster
     /// @param expiryMillis the expiry time of the values in `set`; empty if they are permanent
-    /// @param nowMillis the proposer's time. The machine has no clock, and drops expired values by this one
+    /// @param nowMillis the proposer's time. The machine has no clock, and uses this time to drop expired values
     record AlterSettings(
             RequestId requestId,
             Optional<BrokerId> node,

@@ -65,7 +65,7 @@ public sealed interface MetadataEvent {
         }
     }
 
-    /// Run-time values of node keys have changed. A replaced value is in `removed`, and its successor in `added`.
+    /// Run-time node settings have changed. A replaced value is in `removed`, and its successor in `added`.
     record SettingsChanged(List<SettingImage> removed, List<SettingImage> added) implements MetadataEvent {
         public SettingsChanged {
             removed = List.copyOf(removed);

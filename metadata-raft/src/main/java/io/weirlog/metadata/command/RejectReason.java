@@ -24,7 +24,7 @@ public enum RejectReason {
     BROKER_IN_SERVICE,
     /// The broker's replicas must be moved away first.
     BROKER_HAS_REPLICAS,
-    /// An explicit list of replicas does not fit: the wrong number of them, one twice, or one on an unknown broker.
+    /// An explicit replica list has the wrong length, a duplicate, or an unknown broker.
     INVALID_REPLICAS,
     PARTITION_NOT_FOUND,
     /// The partition is already being reassigned to a different target.
@@ -60,7 +60,7 @@ public enum RejectReason {
     ROLE_NOT_FOUND,
     /// The password that the user has logged in with was changed or deleted.
     STALE_PASSWORD,
-    /// A bound on roles, or on the tokens that users create. A retry does not help until some are removed.
+    /// A limit on roles or on self-issued tokens is reached. A retry does not help until some are removed.
     ACCESS_LIMIT_REACHED,
     /// The partition's leader epoch or head has changed, or its topic is no longer archived.
     STALE_ARCHIVE_HEAD,

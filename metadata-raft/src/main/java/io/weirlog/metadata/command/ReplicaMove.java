@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 /// The reassignment of one partition.
 ///
 /// @param target the target replicas, preferred leader first; empty to cancel the reassignment in progress
-/// @param plannedAt the partition epoch that the target was derived from. From feature level 4 on it must still hold
+/// @param plannedAt the partition epoch at planning time. From feature level 4 on, a stale epoch fails the move
 public record ReplicaMove(TopicPartition partition, Optional<List<BrokerId>> target, OptionalLong plannedAt) {
     public ReplicaMove {
         target = target.map(List::copyOf);
@@ -20,7 +20,7 @@ public record ReplicaMove(TopicPartition partition, Optional<List<BrokerId>> tar
         this(partition, target, OptionalLong.empty());
     }
 
-    /// A move that the cluster has planned by itself, and that yields to any other change of the partition.
+    /// Creates an automatic move, which is refused if the partition has changed since `from`.
     public static ReplicaMove planned(TopicPartition id, PartitionImage from, List<BrokerId> target) {
         return new ReplicaMove(id, Optional.of(target), OptionalLong.of(from.partitionEpoch()));
     }

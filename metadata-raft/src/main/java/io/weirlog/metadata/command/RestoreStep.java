@@ -3,20 +3,20 @@ package io.weirlog.metadata.command;
 import io.weirlog.common.TopicId;
 import java.util.List;
 
-/// A step of a restore that a repetition must not take again.
+/// A step of a restore. It is recorded so that a repeated restore skips it.
 public sealed interface RestoreStep {
-    /// Chooses the checkpoint for the restore of a whole backup. Another checkpoint brings deleted topics back, but no
-    /// deleted entries.
+    /// Chooses the checkpoint for the restore of a whole backup. Choosing another checkpoint restores topics that
+    /// were deleted meanwhile, but not deleted users, tokens, roles, rules, quotas or settings.
     record Begun(String backup, long checkpointMillis) implements RestoreStep {}
 
     /// @param fingerprints the fingerprints of users, tokens, roles, rules, quotas or settings
-    /// @param last whether all entries of the backup are back now
+    /// @param last whether all entries of the backup are now restored
     record Entries(String backup, List<Long> fingerprints, boolean last) implements RestoreStep {
         public Entries {
             fingerprints = List.copyOf(fingerprints);
         }
     }
 
-    /// Finishes a topic that keeps `importing=true`. The removal of that config finishes all others.
+    /// Marks a topic that keeps `importing=true` as restored. For other topics, removing that config does so.
     record TopicFinished(TopicId topic) implements RestoreStep {}
 }

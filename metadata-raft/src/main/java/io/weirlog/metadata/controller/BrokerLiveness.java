@@ -85,8 +85,8 @@ public final class BrokerLiveness {
 
         record Deactivated() implements Event {}
 
-        /// @param stream names the heartbeat stream; never used again for another one
-        /// @param metadataIndex up to which the broker has followed the metadata
+        /// @param stream the id of the heartbeat stream, which is never reused
+        /// @param metadataIndex the last metadata index that the broker has applied
         record Heard(
                 long stream,
                 long nowMillis,
@@ -170,7 +170,7 @@ public final class BrokerLiveness {
             case Event.Activated(var now, var takesOver) -> activate(image, now, takesOver);
             case Event.Deactivated() -> deactivate();
             case Event.Heard heard when active -> heard(image, heard, effects);
-            case Event.Heard _ -> {} // The caller tells who is active instead.
+            case Event.Heard _ -> {} // The caller redirects the broker to the active controller.
             case Event.StreamBroken(var stream, var now) -> broken(stream, now);
             case Event.ProposalEnded(var broker) -> ended(broker);
             case Event.Tick(var now) -> tick(image, now, effects);

@@ -22,8 +22,8 @@ import java.util.UUID;
 ///
 /// A controller that missed a registration assumes a crash, unless it has seen that incarnation in service.
 final class BrokerReturns {
-    /// @param powerCuts the page-cache partitions of which it was a complete replica when it lost power, each with the
-    ///     leader epoch in which it has been leaderless since
+    /// @param powerCuts the page-cache partitions of which the broker was a complete replica when it lost power,
+    ///     each with the leader epoch in which it has been leaderless since
     private record Return(UUID incarnation, boolean crashed, Map<TopicPartition, LeaderEpoch> powerCuts) {}
 
     private final Map<BrokerId, Return> returns = new HashMap<>();
@@ -67,7 +67,7 @@ final class BrokerReturns {
         for (var partition : topic.partitions()) {
             if (LogChoice.isComplete(partition, id)
                     && partition.leader().stream().allMatch(id::equals)) {
-                // At the first feature level the registration itself may end the leadership.
+                // At feature level 1 the registration itself may end the leadership, so record the next epoch then.
                 var epoch = partition.leaderEpoch();
                 powerCuts.put(
                         new TopicPartition(topic.id(), partition.partition()),

@@ -6,7 +6,7 @@ import java.util.List;
 /// A slow data directory, as reported in a broker's heartbeat. Directories that respond promptly are not reported.
 ///
 /// @param delayMillis the longest recent I/O wait
-/// @param partitions whose replicas are in it
+/// @param partitions the partitions with a replica in this directory
 public record DiskDelay(State state, long delayMillis, List<TopicPartition> partitions) {
     public DiskDelay {
         partitions = List.copyOf(partitions);

@@ -36,7 +36,7 @@ import java.util.TreeSet;
 /// must also be barred from joining: a hung replica of an idle partition has every record, so its leader would add it
 /// again at once. Safety depends on neither, because the metadata machine checks each change.
 public final class LateReplicas {
-    /// How many times faster another disk must be.
+    /// The factor by which another replica's disk must be faster to outpace a replica.
     private static final int FASTER = 4;
 
     private final long freshMillis;
@@ -103,7 +103,7 @@ public final class LateReplicas {
         return barred;
     }
 
-    /// This node is no longer the active controller.
+    /// Discards all reports when this node ceases to be the active controller.
     public void deactivate() {
         reports.clear();
         proposing.clear();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class LogChoice {
     /// The next step for a complete replica whose broker has crashed and is not in service yet.
     sealed interface Verdict {
-        /// No replica is known to have more, and no report is missing.
+        /// No replica is known to have more records, and no report is missing.
         record MayLead() implements Verdict {}
 
         record Waits() implements Verdict {}
@@ -68,14 +68,14 @@ final class LogChoice {
         if (ranked(complete).getFirst().isAheadOf(own)) {
             return new Verdict.Leaves();
         }
-        // Below this level a delayed election could depose a replica that has committed more since.
+        // Without this feature, a delayed election could depose a leader that has since committed more records.
         return logs.keySet().containsAll(complete) && Feature.ELECTIONS_COMPARE_LOGS.isIn(image.featureLevel())
                 ? againstOthers(ranked(complete).getFirst())
                 : mayLeadOnceReported(complete);
     }
 
-    /// The replica may succeed this leader in the next epoch, and then followers cut their logs without a copy (R13).
-    /// A leader that does not answer may have crashed too, and is about to be fenced.
+    /// Compares a crashed replica with the leader. If a shorter log led the next epoch, followers would truncate
+    /// without saving a copy (R13). A leader that does not answer may have crashed too, so wait until it is fenced.
     private Verdict againstLeader(BrokerId replica, BrokerId leader) {
         var own = logs.get(replica);
         var leaders = logs.get(leader);
@@ -85,8 +85,8 @@ final class LogChoice {
         return leaders.isAheadOf(own) ? new Verdict.Leaves() : new Verdict.MayLead();
     }
 
-    /// A replica that is being added is left out: it may still have the log from before an earlier removal.
-    /// So is one whose additional records are damaged, because no follower could get past them.
+    /// Looks for a log that extends the best complete one. Skips an adding replica, whose log may predate an
+    /// earlier removal, and a replica whose additional records are damaged, which no follower could fetch past.
     private Verdict againstOthers(LogEnd bestComplete) {
         var ahead = ranked(partition.settledReplicas()).stream()
                 .filter(log -> log.isAheadOf(bestComplete) && log.covers(bestComplete))

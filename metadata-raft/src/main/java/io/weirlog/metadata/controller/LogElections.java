@@ -37,12 +37,12 @@ public final class LogElections {
     private static final long EAGER_MILLIS = 50;
     private static final long RELAXED_MILLIS = 500;
 
-    /// @param image on which the questions are based
+    /// @param image the metadata when the survey began
     /// @param questions the logs that each broker is asked for
     public record Survey(
             MetadataImage image, List<TopicPartition> partitions, Map<BrokerId, List<TopicPartition>> questions) {}
 
-    /// @param leaving the changes by which brokers leave the complete replicas
+    /// @param leaving the changes that remove brokers from the in-sync and eligible sets
     /// @param leaders the winners of unclean elections
     public record Proposals(Map<BrokerId, List<IsrChange>> leaving, Map<TopicPartition, BrokerId> leaders) {}
 
@@ -93,8 +93,8 @@ public final class LogElections {
         return !hold.open().isEmpty();
     }
 
-    /// A silent leader gets a session more, so that a dead one is fenced first. The epoch without a leader then makes
-    /// it keep the records that its successor lacks (R13).
+    /// Ends an overdue hold. Partitions with a leader wait one more session, so that a dead leader is fenced first.
+    /// The leaderless epoch then makes that broker keep the records that its successor lacks (R13).
     private void expire(MetadataImage image, Hold hold, long nowMillis) {
         if (nowMillis >= hold.untilMillis() + sessionMillis) {
             hold.open().clear();
@@ -108,7 +108,7 @@ public final class LogElections {
     /// Begins the next round, if one is due.
     public Optional<Survey> nextSurvey(MetadataImage image, long nowMillis) {
         endHolds(image, nowMillis);
-        // The partitions of an expired hold would delay all other elections, by a timeout for each round.
+        // Drop the partitions of expired holds, which would delay all other elections by a timeout in each round.
         while (!queue.isEmpty() && !leaderless.containsKey(queue.element()) && !isAwaited(queue.element())) {
             queue.remove();
         }
@@ -169,14 +169,14 @@ public final class LogElections {
                 .toList();
     }
 
-    /// A leaderless partition whose replicas are all in service has no complete one.
+    /// Whether all replicas are back after a power failure. If one of them were complete, it would already lead.
     private boolean isBackFromPowerFailure(MetadataImage image, TopicPartition id) {
         var partition = image.partition(id).orElseThrow();
         return partition.replicas().stream().allMatch(replica -> LogChoice.isLive(image, replica))
                 && (!partition.lostPower().isEmpty() || returns.lostOnlyPower(image, id, partition));
     }
 
-    /// A replica that is still being added does not suffice: it may have no record at all.
+    /// Whether the topic allows unclean elections and a replica is live. Adding replicas may be empty and do not count.
     private static boolean hasConsent(MetadataImage image, TopicPartition id) {
         return image.partition(id).orElseThrow().settledReplicas().stream()
                         .anyMatch(replica -> LogChoice.isLive(image, replica))
@@ -224,7 +224,7 @@ public final class LogElections {
         var crashed = partition.replicas().stream()
                 .filter(replica -> returns.isStartingAfterCrash(image, replica))
                 .toList();
-        // A shorter log leaves before any other leads, even if its broker is not ready. It would stay eligible.
+        // Remove a shorter log before another leads, even if its broker is not ready. Otherwise it would stay eligible.
         var shorter = crashed.stream()
                 .filter(replica -> choice.afterCrash(replica) instanceof Verdict.Leaves)
                 .findFirst();

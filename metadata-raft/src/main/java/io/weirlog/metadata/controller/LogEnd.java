@@ -7,8 +7,8 @@ import java.util.List;
 /// The offset range and the latest leader epochs of one replica's log.
 ///
 /// @param syncedOffset the records before it are durable; 0 from brokers before version 0.4.0
-/// @param epochs the latest ones, the latest first. A leader begins its epoch before it writes, so the first may have
-///     no record
+/// @param epochs the latest leader epochs, newest first. A leader begins its epoch before it writes, so the first may
+///     have no record
 /// @param damagedEnd no record from this offset on is known to be damaged
 public record LogEnd(
         BrokerId broker, long startOffset, long endOffset, long syncedOffset, List<EpochEnd> epochs, long damagedEnd) {

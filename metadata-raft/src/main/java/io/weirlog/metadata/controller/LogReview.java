@@ -29,7 +29,7 @@ public final class LogReview {
             return end.broker();
         }
 
-        /// An epoch without records says nothing about another history.
+        /// Returns the log's end without an empty last epoch, which proves nothing when histories are compared.
         LogEnd written() {
             var epochs = end.epochs();
             return epochs.isEmpty() || startOf(0) < end.endOffset()
@@ -95,7 +95,7 @@ public final class LogReview {
         return one.written().commonEnd(other.written());
     }
 
-    /// Empty while the partition waits for a broker or for an operator.
+    /// Returns the partition's next recovery step, or empty while it waits for a broker or an operator.
     public Optional<Verdict> verdict() {
         if (!isDue(image, partition)) {
             return Optional.empty();
@@ -124,7 +124,7 @@ public final class LogReview {
         boolean allHaveAnswered = partition.replicas().stream()
                 .filter(replica -> partition.isHostedBy(replica) && LogChoice.isLive(image, replica))
                 .allMatch(logs::containsKey);
-        // A log that was only just created must not lead without consent (R12).
+        // A newly created, empty log must not lead without an operator's consent (R12).
         if (!allHaveAnswered
                 || answers()
                         .noneMatch(log ->
@@ -166,7 +166,7 @@ public final class LogReview {
         return one.equals(other) || (one.written().covers(other.written()) && !differ(one, other));
     }
 
-    /// Clients may just have written to the current history's log, so equal epochs alone do not justify giving it up.
+    /// Whether `winner` may replace `own`. Equal epochs do not suffice, because clients may just have written to `own`.
     private static boolean mayDisplace(Log winner, Log own) {
         boolean isEmpty = own.end().startOffset() == own.end().endOffset();
         return winner.equals(own)
@@ -209,7 +209,7 @@ public final class LogReview {
         if (log == null || !haveEqualBatch(leader, log).orElse(log.end().endOffset() == 0)) {
             return false;
         }
-        // The replica may have begun an epoch without records that the leader's history began elsewhere.
+        // The replica cannot follow if its empty last epoch starts at another offset in the leader's log.
         var epochs = leader.end().epochs();
         return log.written().equals(log.end())
                 || IntStream.range(0, epochs.size())

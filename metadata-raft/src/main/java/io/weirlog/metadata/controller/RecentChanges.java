@@ -27,11 +27,10 @@ public final class RecentChanges {
         /// @param image replaces the follower's metadata
         record Snapshot(MetadataImage image) implements Next {}
 
-        /// The entry of the log after those that the follower has; it may have changed nothing.
+        /// The log entry that the follower needs next. Its list of events may be empty.
         record Change(long index, List<MetadataEvent> events) implements Next {}
     }
 
-    /// @param eventsMax the maximum number of events to keep
     public RecentChanges(int eventsMax) {
         this.eventsMax = eventsMax;
     }
@@ -71,7 +70,7 @@ public final class RecentChanges {
         if (known >= newest.index()) {
             return new Next.Nothing();
         }
-        // A starting node would take each replayed state for the present, even one before its unregistration.
+        // A starting node gets a snapshot. It would act on replayed states, even those before its unregistration.
         if (known == 0 || known < keptAfter) {
             return new Next.Snapshot(newest);
         }

@@ -70,7 +70,7 @@ final class ArchiveRules {
                 new MetadataEvent.ArchivePrefixesChanged(archives.prefix().get(), adopted));
     }
 
-    /// The adopted folders stay with the former one, because the other history reads them too.
+    /// Switches the archive's folder. Adopted folders are dropped, because the other history still reads them.
     private static Decision move(MetadataState state, String from, String to) {
         var archives = state.archives();
         if (!archives.prefix().equals(Optional.of(from))
@@ -85,8 +85,8 @@ final class ArchiveRules {
         return HistoryRules.done(state, events);
     }
 
-    /// Each partition begins a new leader epoch, at whose start the leader makes its log continue the head (A5). The
-    /// open recovery keeps what it discards (M6).
+    /// Adopts another history's archive heads. Each partition gets a new leader epoch, in which the leader aligns
+    /// its log with the head (A5). The open recovery preserves the records that the leader discards (M6).
     private static Decision takeHeads(MetadataState state, List<ArchiveRequest.HeadChange> changes) {
         if (!state.history().recovery().pausesWrites() || changes.size() > MetadataLimits.HEADS_PER_COMMAND_MAX) {
             return invalid("only a recovery that pauses writes can take the heads of another history, and at most "
@@ -107,7 +107,7 @@ final class ArchiveRules {
             }
             int epoch = Math.max(
                     partition.get().leaderEpoch().value(), change.leaderEpoch().value());
-            // Records may have been deleted since the new head was found. That does not change the head's version.
+            // Keep the current start offset: records may have been deleted meanwhile, without a new head version.
             var head = topic.orElseThrow()
                     .archiveHead(id.partition())
                     .filter(own -> own.contents().isPresent())
@@ -157,7 +157,7 @@ final class ArchiveRules {
                             && !head.end().isAfter(current.get().start()))) {
                 return invalid("the end of an archive cannot go back");
             }
-            // Records may have been deleted during the upload.
+            // Keep the current start offset, because records may have been deleted during the upload.
             head = head.from(current.get().start());
         }
         return done(state, new MetadataEvent.ArchiveHeadChanged(id, head));
@@ -173,7 +173,7 @@ final class ArchiveRules {
         return current.map(ArchiveHead::version).orElse(ArchiveHead.NO_VERSION) == next.version();
     }
 
-    /// A start before the end keeps the version. Otherwise frequent deletions would fail every upload.
+    /// Keeps the head's version while archived records remain. Otherwise frequent deletions would fail every upload.
     private static Decision advanceStart(MetadataState state, ArchiveRequest.AdvanceStart request) {
         var id = request.partition();
         var topic =
@@ -195,7 +195,7 @@ final class ArchiveRules {
         return done(state, new MetadataEvent.ArchiveHeadChanged(id, next));
     }
 
-    /// Validates a change of a topic's configs. A new topic has none `before`.
+    /// Validates a change of a topic's configs. `before` is empty for a new topic.
     static void checkConfigs(
             MetadataState state,
             String topic,

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 ///
 /// @param prefix the cluster's folder in the store
 /// @param adopted the folders of former clusters, whose unused objects this cluster deletes
-/// @param deleted oldest first
+/// @param deleted the deleted topics that can be restored, oldest first
 public record ArchiveTable(
         Optional<String> prefix, List<String> adopted, List<DeletedArchive> deleted, RestoreLog restores) {
     static final ArchiveTable EMPTY = new ArchiveTable(Optional.empty(), List.of(), List.of(), RestoreLog.EMPTY);
@@ -42,7 +42,7 @@ public record ArchiveTable(
         return new ArchiveTable(prefix, adopted, kept, restores.afterDeletion(topic));
     }
 
-    /// A restored topic takes over the folder of a deleted one.
+    /// Forgets a deleted topic if the newly restored `topic` has taken over its archive folder.
     ArchiveTable afterCreation(TopicImage topic) {
         var folder = topic.archive().id();
         return folder.equals(topic.id())

@@ -35,7 +35,7 @@ final class CommandProblems {
         return messages.isEmpty();
     }
 
-    /// The refusal that names all problems; empty if there are none. Bounded, since it is kept for retries.
+    /// Returns a rejection that lists all problems, if any. Its text is truncated, because it is cached for retries.
     Optional<MetadataReply.Rejected> rejection() {
         return first.map(reason -> new MetadataReply.Rejected(reason, bounded(String.join("; ", messages))));
     }

@@ -24,7 +24,7 @@ import org.pcollections.TreePMap;
 final class DirectoryRules {
     private DirectoryRules() {}
 
-    /// A repeated or overtaken report changes nothing. The broker reads the outcome from the metadata.
+    /// Ignores a duplicate or stale report. The broker reads the outcome from the metadata.
     static Decision assign(MetadataState state, AssignDirectories command) {
         if (command.directories().size() > MetadataLimits.DIRECTORY_CHANGES_PER_COMMAND_MAX) {
             return Decision.reject(
@@ -57,7 +57,7 @@ final class DirectoryRules {
     static Function<TopicPartition, PreviousShutdown> formerEnds(
             MetadataState state, BrokerImage former, RegisterBroker next) {
         var worst = PreviousShutdown.of(state, former, next);
-        // A snapshot of a running machine takes all directories back, but may not show in each one's generation.
+        // Restoring a snapshot of a running host rolls back all directories, even those whose generation looks current.
         boolean allMayBeOlder = GenerationRules.hasOlderCopy(state, next)
                 && !next.cleanlyStopped().equals(Optional.of(former.epoch()));
         if (worst != PreviousShutdown.PARTLY_WIPED || allMayBeOlder) {

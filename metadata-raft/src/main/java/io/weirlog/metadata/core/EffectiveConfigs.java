@@ -61,7 +61,7 @@ public final class EffectiveConfigs {
         return Math.toIntExact(longValue(name));
     }
 
-    /// The value of a config that has -1 for "no limit"; empty if there is none.
+    /// The value of a config that has -1 for "no limit"; empty if it is unlimited.
     public OptionalLong limit(String name) {
         long value = longValue(name);
         return value < 0 ? OptionalLong.empty() : OptionalLong.of(value);
@@ -111,7 +111,7 @@ public final class EffectiveConfigs {
         return localLimit(TopicConfigs.LOCAL_RETENTION_BYTES, TopicConfigs.RETENTION_BYTES);
     }
 
-    /// Kafka's -2 stands for the limit of the whole partition.
+    /// Returns a local retention limit. As in Kafka, -2 means that the total retention limit applies.
     OptionalLong localLimit(String local, String total) {
         return limit(longValue(local) == -2 ? total : local);
     }

@@ -47,7 +47,7 @@ public enum Feature {
     CAPACITY_QUOTAS(3, "Quotas can limit the connections of a user, and the partitions and stored bytes of topics."),
     /// The metadata keep roles and their grants, and rules may name a role.
     ROLES(3, "Access rules can name roles, which users get by command or from their OpenID token."),
-    /// The metadata take the requests of users about their own password and tokens.
+    /// The state machine accepts users' requests to change their own password and tokens.
     SELF_SERVICE(3, "Users can change their own password, and create and revoke their own tokens."),
     /// Group coordinators store negative offsets, which older coordinators fail to load.
     NEGATIVE_OFFSETS(3, "Kafka clients can commit negative offsets, as KafkaJS does to reset a group."),
@@ -73,7 +73,7 @@ public enum Feature {
     /// The cancel of a drain is a command of its own, which leaves a fenced broker fenced.
     DRAINS_ARE_CANCELLED_IN_THE_LOG(
             3, "The cancel of a silent broker's drain still holds after another controller has become active."),
-    /// The metadata keep values of node keys, for the cluster or for one node.
+    /// The metadata keep run-time node settings, for the cluster or for one node.
     SETTINGS(3, "Log levels, rates, limits and the defaults of topics can be changed without a restart."),
     /// The metadata keep cordons. Brokers move logs between disks, and older versions cannot recover such a move.
     CORDONS(3, "Brokers and disks can be cordoned, and replicas can move between the disks of a broker."),
@@ -100,7 +100,7 @@ public enum Feature {
     MOVES_NAME_PARTITION_EPOCHS(
             4, "An automatic replacement of a replica never overrules a simultaneous reassignment."),
 
-    /// The metadata have a history with an identity, and recover when they went back (M5, M6).
+    /// The metadata history has an identity, so that a rollback is detected and starts a recovery (M5, M6).
     HISTORY(4, "Metadata that went back are noticed: ids and epochs do not repeat, and the brokers' logs are adopted."),
 
     /// Queues store more state, which older coordinators would drop or fail to load.

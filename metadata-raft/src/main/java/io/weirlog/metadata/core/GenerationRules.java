@@ -35,7 +35,7 @@ final class GenerationRules {
         });
     }
 
-    /// A directory that could not be read reports no generation and serves nothing. The next start checks it.
+    /// Whether a directory is an older copy. An unreadable one serves nothing, and is checked at the next start.
     static boolean hasOlderCopy(MetadataState state, RegisterBroker next) {
         return next.generations().keySet().stream().anyMatch(directory -> isOlder(state, next, directory));
     }

@@ -22,14 +22,14 @@ import java.util.List;
 /// Begins eras, and opens and ends recoveries (ADR 40).
 ///
 /// A recovery must not repeat an id or an epoch (M5), although no surviving node may know the last ones. So the
-/// counters jump to values that are derived from the time, and rise faster than a cluster uses them. A margin takes the
-/// place of a clock that is behind.
+/// counters jump to values that are derived from the time, and rise faster than a cluster uses them. If the clock is
+/// behind, they jump by a fixed margin instead.
 final class HistoryRules {
     /// Indexes stay below 2^53, so that JavaScript reads them exactly.
     private static final long IDS_PER_MILLI = 1_000;
     private static final long ID_MARGIN = 1L << 32;
 
-    /// Leader epochs have 31 bits. They count the seconds from 2020 to 2080.
+    /// Leader epochs have only 31 bits, so a recovery derives them from the seconds between 2020 and 2080.
     private static final long CLOCK_MILLIS_MIN = 1_577_836_800_000L;
     private static final long CLOCK_MILLIS_MAX = 3_471_292_800_000L;
     private static final int PRODUCER_ID_RANGES = 1 << 16;
@@ -94,7 +94,7 @@ final class HistoryRules {
                         last.open() ? last.adopted() : Recovery.Adopted.NONE));
     }
 
-    /// A leader that answers in the new epoch has learned of the pause.
+    /// Pauses tiered topics and bumps their leader epochs, so a reply in the new epoch proves that a leader has paused.
     private static Decision pauseWrites(MetadataState state, Recovery recovery) {
         var events = new ArrayList<MetadataEvent>();
         events.add(new MetadataEvent.HistoryChanged(state.history().with(recovery)));
@@ -108,8 +108,8 @@ final class HistoryRules {
         return done(state, events);
     }
 
-    /// Broker epochs and the versions of archive heads are indexes, and coordinators and clients wait for indexes. So
-    /// the jump of the index covers all of them.
+    /// Moves the counters past any values that the lost history may have used. The index's jump also covers broker
+    /// epochs and archive head versions, which are indexes, and the indexes that coordinators and clients wait for.
     private static Decision jump(MetadataState state, History.Era era, Recovery recovery) {
         var cause = recovery.cause();
         long index = idAfter(Math.max(state.index(), cause.seenIndex()), cause);
@@ -126,7 +126,7 @@ final class HistoryRules {
         return new Decision(events, new MetadataReply.Done(index));
     }
 
-    /// A wrong clock gives all recoveries of one copy the same id, so the era's random id picks a range beyond it.
+    /// With a wrong clock, all recoveries of one copy would jump to the same producer id, so a random offset is added.
     private static long producerIdAfter(long known, Recovery.Cause cause, History.Era era) {
         long id = idAfter(known, cause);
         boolean isByClock = id / IDS_PER_MILLI == cause.atMillis();
@@ -161,7 +161,7 @@ final class HistoryRules {
         return done(state, List.copyOf(events.values()));
     }
 
-    /// A broker in service stays awaited: it reports within a second, or is fenced within a session.
+    /// Stops waiting for fenced brokers. An unfenced broker reports within a second, or is fenced within a session.
     private static Decision proceed(MetadataState state) {
         if (!state.history().hasHadRecovery()) {
             return invalid("no recovery is open");
@@ -202,7 +202,7 @@ final class HistoryRules {
         return changed(state, new Recovery(false, now.cause(), List.of(), absent, now.adopted()));
     }
 
-    /// A broker is excused for one absence only. During a recovery its report ends that; afterwards its unfencing does.
+    /// A broker is excused for one absence only: until it reports its logs or, after the recovery, is unfenced.
     static History afterChangeOf(BrokerImage broker, History history) {
         var recovery = history.recovery();
         return broker.fenced() || recovery.open() || !recovery.excused().contains(broker.id())
@@ -210,8 +210,8 @@ final class HistoryRules {
                 : history.with(recovery.without(broker.id()));
     }
 
-    /// Running clients cause internal topics to be created. A new one would take the name of one that is still to be
-    /// adopted, with the offsets and transactions in it.
+    /// Refuses a new internal topic while a recovery awaits brokers. Running clients trigger its creation, and it
+    /// would take the name of the topic that is still to be adopted, which holds the offsets or transactions.
     static void checkNewTopic(MetadataState state, String name, CommandProblems problems) {
         var awaited = state.history().recovery().awaited();
         if (!awaited.isEmpty() && ReservedTopics.contains(name)) {

@@ -46,7 +46,7 @@ public final class LenientConfigs {
         return new TopicConfigKey(name, type, defaultValue, NO_EFFECT + why, Feature.LENIENT_CONFIGS.since());
     }
 
-    /// The configs that nothing reads, by name.
+    /// Returns the configs that are accepted but have no effect, by name.
     public static SortedMap<String, TopicConfigKey> withoutEffect() {
         return WITHOUT_EFFECT;
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 /// Adds the logs that a broker reports in a recovery to the metadata, with the topics, partitions and replicas that
 /// they need. A log that would exceed a limit is skipped, and its broker keeps it as a stray.
 final class LogAdoption {
-    /// An unknown topic keeps all records, and may have the gaps of compaction.
+    /// The configs of an adopted topic. Its own are lost, so it keeps all records and tolerates compaction gaps.
     private static final Map<String, String> SAFE_CONFIGS =
             Map.of(TopicConfigs.RETENTION_MS, "-1", TopicConfigs.ONCE_COMPACTED, "true");
 
@@ -31,7 +31,7 @@ final class LogAdoption {
         this.report = report;
         var now = state.history().recovery();
         this.adopted = now.adopted();
-        // Partitions wait for the rest of a report, also for that of a broker that was unknown.
+        // Mark the broker as awaited, even if it was unknown, so that partitions wait for the rest of its report.
         this.state = state.evolve(new MetadataEvent.HistoryChanged(state.history()
                 .with(new Recovery(
                         true, now.cause(), BrokerLists.plus(now.awaited(), report.broker()), now.excused(), adopted))));
@@ -96,7 +96,7 @@ final class LogAdoption {
         }
     }
 
-    /// The stand-in of a new partition does not count until it has reported a log.
+    /// Whether the metadata list the broker's replica. A placeholder replica counts only once it has reported a log.
     private boolean isListed(TopicPartition id) {
         return state.topics()
                 .byId(id.topicId())
@@ -127,7 +127,7 @@ final class LogAdoption {
         }
     }
 
-    /// A partition needs a replica, so the reporting broker stands in until a log is found.
+    /// A partition needs a replica, so the reporting broker serves as a placeholder until a log is found.
     private PartitionImage newPartition(int number) {
         return new PartitionImage(
                 number,

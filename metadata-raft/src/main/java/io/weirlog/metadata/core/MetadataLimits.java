@@ -51,10 +51,10 @@ public final class MetadataLimits {
     /// The recorded restores of whole backups. The oldest is forgotten first.
     public static final int RESTORES_MAX = 100;
 
-    /// The entries, and the deleted topics, that one restore remembers. No checkpoint has more of either.
+    /// The most entries, and the most deleted topics, that one restore records. No checkpoint has more of either.
     public static final int RESTORE_ITEMS_MAX = 200_000;
 
-    /// The folders whose objects one restored topic may name.
+    /// The most archive folders whose objects one restored topic may refer to.
     public static final int ORIGIN_FOLDERS_MAX = 100;
 
     public static final int USERS_MAX = 10_000;
@@ -62,7 +62,7 @@ public final class MetadataLimits {
     public static final int RULES_MAX = 50_000;
     public static final int QUOTAS_MAX = 10_000;
     public static final int CAPACITY_QUOTAS_MAX = 10_000;
-    /// Brokers exchange the usage of each prefix once a second.
+    /// Bounds the usage reports, which brokers exchange for each prefix once a second.
     public static final int QUOTA_PREFIXES_MAX = 1_000;
 
     public static final int ROLES_MAX = 1_000;
@@ -79,7 +79,7 @@ public final class MetadataLimits {
     /// Users cannot create tokens once the cluster has this many. The remaining capacity is for administrators.
     public static final int TOKENS_FOR_USERS_MAX = 9_000;
 
-    /// All rules that one command adds and removes go into one event.
+    /// Bounds the size of the one event that holds all rules that a command adds and removes.
     public static final int RULES_PER_COMMAND_MAX = 1_000;
 
     /// Allows for names that are certificate subjects.

@@ -111,7 +111,7 @@ public final class MetadataState {
         return nodes.directories().getOrDefault(broker, ReplicaDirectories.NONE);
     }
 
-    /// The run-time values of node keys, in [SettingImage#ORDER]. Expired ones stay until the next change.
+    /// The run-time node settings, in [SettingImage#ORDER]. Expired ones stay until the next change.
     public List<SettingImage> settings() {
         return nodes.settings();
     }
@@ -121,7 +121,6 @@ public final class MetadataState {
         return brokers().containsKey(node) || controllers().containsKey(node);
     }
 
-    /// The feature level that the cluster works at.
     public int featureLevel() {
         return nodes.featureLevel();
     }
@@ -162,7 +161,7 @@ public final class MetadataState {
         return with(nodes.withArchives(changed));
     }
 
-    /// Includes the replicas that reassignments are adding or removing.
+    /// Counts the broker's replicas, including those that reassignments are adding or removing.
     public int replicaCount(BrokerId broker) {
         return load(broker).replicas();
     }

@@ -104,10 +104,10 @@ record NewPartitions(int first, int count, int replicationFactor, List<List<Brok
         return partitions;
     }
 
-    /// All live replicas are in sync with the empty log.
+    /// Creates a partition whose live replicas all start in sync, because the log is empty.
     private PartitionImage create(MetadataState state, int partition, List<BrokerId> replicas) {
         var live = replicas.stream().filter(state::isLive).toList();
-        // A lost history may have added the same partition, and readers may know its epochs (M5).
+        // Start at a high epoch after a recovery: readers may know this partition's epochs from the lost history (M5).
         var epoch = first > 0 && state.history().hasHadRecovery()
                 ? HistoryRules.epochAfter(0, state.history().recovery().cause())
                 : new LeaderEpoch(0);

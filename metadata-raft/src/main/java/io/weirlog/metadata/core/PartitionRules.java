@@ -44,7 +44,7 @@ final class PartitionRules {
             Function<TopicPartition, Losses> losses) {
         var changes = new ArrayList<MetadataEvent>();
         for (var topic : state.topics().byNames()) {
-            // Reading a topic's configs costs more than changing a partition.
+            // Reuse each PartitionChange within a topic, because parsing its configs costs more than the change.
             var byLosses = new HashMap<Losses, PartitionChange>();
             for (var partition : topic.partitions()) {
                 if (partition.replicas().stream().anyMatch(brokers::contains)) {

@@ -99,7 +99,7 @@ final class RebalanceRules {
     }
 
     private static boolean begin(Batch batch, RequestId id, Move move) {
-        // A target of the same size must be wholly in sync before a replica goes, so the in-sync set cannot shrink.
+        // A move must keep the replica count. It ends with all targets in sync, so the in-sync set cannot shrink.
         if (move.to().size() != move.from().size() || !holds(batch, move, move::canStartAt)) {
             return false;
         }

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 /// 3. While a partition's preferred leader leads at least two partitions more than one of its followers, the two swap
 ///    places in the replica list. That copies no data.
 final class ReplicaSpread {
-    /// @param load replicas of all partitions of the cluster
+    /// @param load the broker's replica count over all topics
     record Candidate(BrokerId id, int load) {}
 
     private final List<Candidate> candidates;
@@ -51,7 +51,7 @@ final class ReplicaSpread {
         return List.copyOf(partitions.get(partition));
     }
 
-    /// Replaces all replicas that are on no candidate; the partitions are those of one topic.
+    /// Moves all replicas off the brokers that are not candidates. The partitions must belong to one topic.
     void fill() {
         fill(replica -> !ids.contains(replica), emptiestFirst());
     }
@@ -61,7 +61,7 @@ final class ReplicaSpread {
                 .thenComparingInt(this::load);
     }
 
-    /// Replaces the replicas on one broker, which is no candidate; the partitions are those of many topics.
+    /// Moves all replicas off one broker, which is not a candidate. The partitions may belong to many topics.
     void fill(BrokerId replaced) {
         fill(replaced::equals, Comparator.comparingInt(this::load));
     }
@@ -129,7 +129,7 @@ final class ReplicaSpread {
         balanceLeaders();
     }
 
-    /// The preferred leader stays where it is.
+    /// Moves followers that share a rack to racks without a replica. The preferred leader does not move.
     private void useFreeRacks(List<BrokerId> replicas) {
         for (int i = replicas.size() - 1; i > 0 && !replicas.containsAll(ids); i--) {
             if (sameRack(replicas, i, replicas.get(i)) > 0) {

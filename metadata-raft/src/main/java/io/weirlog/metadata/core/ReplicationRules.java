@@ -11,7 +11,7 @@ import java.util.List;
 /// @param minInSync as configured; a partition with fewer replicas needs all of them
 /// @param unclean whether a replica that may lack acknowledged records may lead when no other can (R12)
 /// @param survivesCrash whether a replica that is stopped uncleanly still has all that it acknowledged
-/// @param synced [Feature#SYNCED_REPLICAS_SURVIVE_CRASHES]
+/// @param synced whether the cluster has [Feature#SYNCED_REPLICAS_SURVIVE_CRASHES]
 record ReplicationRules(int minInSync, boolean unclean, boolean survivesCrash, boolean synced) {
     static ReplicationRules of(MetadataState state, TopicImage topic) {
         var configs = TopicConfigs.effective(topic.configs());

@@ -12,9 +12,8 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
-/// The answers to recent requests, so that a retry gets the first answer. An answer is forgotten
-/// [MetadataLimits#REQUEST_WINDOW_ENTRIES] entries after its own: the log index is the only clock that all
-/// voters share.
+/// Caches the replies to recent requests, so that a retry gets the original reply. A reply expires after
+/// [MetadataLimits#REQUEST_WINDOW_ENTRIES] log entries, because the log index is the only clock that all voters share.
 public final class RequestLog {
     /// @param index the index of the log entry that was answered
     /// @param subject what the request was about ([RequestSubject]); empty if it was answered before
@@ -40,7 +39,7 @@ public final class RequestLog {
         this.byRequest = byRequest;
     }
 
-    /// The first attempt has no owner if it came before [Feature#REQUEST_IDS_PER_USER], or without a login.
+    /// Also tries the id without its owner: the first attempt may predate [Feature#REQUEST_IDS_PER_USER] or the login.
     Optional<Answer> find(RequestId requestId) {
         return Optional.ofNullable(byRequest.get(requestId))
                 .or(() -> Optional.ofNullable(byRequest.get(requestId.withoutOwner())));

@@ -61,7 +61,7 @@ final class RequestSubject {
                                 .toList();
             case MetadataCommand.UnfenceBroker unfence -> "unfence broker " + unfence.brokerId();
             case MetadataCommand.DrainBroker drain -> "drain broker " + drain.brokerId();
-            // A retry may come after the upgrade that changed which of the two commands cancels a drain.
+            // Use UnfenceBroker's text, because that command cancelled drains before an upgrade that a retry may span.
             case MetadataCommand.CancelDrain cancel -> "unfence broker " + cancel.brokerId();
             case MetadataCommand.AlterCordon alter ->
                 alter.action() + " " + alter.directories() + " of broker " + alter.brokerId();

@@ -51,7 +51,7 @@ public record RestoreLog(List<ClusterRestore> all) {
                         one.deletedTopics()));
     }
 
-    /// An unfinished topic is not remembered, because its deletion is the way to begin its restore anew.
+    /// Records a restored topic's deletion. An unfinished topic is not recorded, so that it can be restored anew.
     RestoreLog afterDeletion(TopicImage topic) {
         return topic.archive()
                 .origin()

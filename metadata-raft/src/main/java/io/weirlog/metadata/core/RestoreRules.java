@@ -60,7 +60,7 @@ final class RestoreRules {
                         Optional.of(request.heads().isEmpty() ? origin : origin.withEndsOf(request.heads()))));
     }
 
-    /// A deleted topic keeps its folder, because it may have more records than the checkpoint.
+    /// Whether a topic owns the folder. Deleted topics count, because they may have more records than the checkpoint.
     private static boolean isTaken(MetadataState state, TopicId folder) {
         return Stream.concat(
                         state.topics().byNames().stream(),
@@ -158,7 +158,7 @@ final class RestoreRules {
         return new Decision(events, plain.reply());
     }
 
-    /// No user may set the mark of former compaction, but a restored topic inherits it with the gaps.
+    /// Omits `once.compacted` for validation. Users cannot set it, but a restored topic inherits it with its log gaps.
     private static NewTopic withoutMark(MetadataState state, NewTopic topic) {
         if (!state.has(Feature.RECORDED_RESTORES)) {
             return topic;

@@ -69,7 +69,7 @@ final class ReviewChange {
         if (isListed && !state.isLive(broker)) {
             stopForStartOf(isForeign);
         }
-        // The position on a broker's disk may lag by a moment. A later epoch in its log shows the other history too.
+        // The broker's stored history position may lag, so a leader epoch above ours also proves another history.
         boolean isOther = isForeign || (lastEpoch > epoch.value());
         if ((!isOther && (!review.isStopped() || review.discarded().contains(broker)))
                 || (!isListed && replicas.size() >= MetadataLimits.REPLICAS_PER_PARTITION_MAX)) {
@@ -111,7 +111,7 @@ final class ReviewChange {
             stopForStartOf(isForeign);
         }
         if (isForeign) {
-            eligible = BrokerLists.minus(eligible, broker); // The other history may have removed its log.
+            eligible = BrokerLists.minus(eligible, broker); // The other history may have deleted this replica.
         }
         if (review.isStopped() && !review.holders().contains(broker)) {
             review = review.withLogless(broker);
@@ -119,7 +119,7 @@ final class ReviewChange {
         return changed();
     }
 
-    /// The old metadata must not elect a starting replica while another log may have more.
+    /// Stops the partition, so that rolled-back metadata cannot elect a starting replica over a longer log.
     private void stopForStartOf(boolean isForeign) {
         if (before.leader().isEmpty() || (!isForeign && !review.foreign().isEmpty())) {
             stop();
@@ -150,7 +150,7 @@ final class ReviewChange {
                 var foreign = BrokerLists.minus(review.foreign(), broker);
                 var discarded = BrokerLists.union(review.discarded(), verdict.discarded());
                 review = review.with(foreign, discarded);
-                epoch = epoch.next(); // A replica changes its role only with the epoch.
+                epoch = epoch.next(); // A replica changes its role only in a new leader epoch.
             }
             case STOP -> stop();
             case CONFLICT -> {
@@ -162,7 +162,7 @@ final class ReviewChange {
         return changed();
     }
 
-    /// An unclean election ranks logs by their epochs, which cannot decide between two histories.
+    /// Applies an unclean election, unless the logs come from two histories, whose epochs cannot be compared.
     Optional<PartitionChanged> elected(BrokerId leader) {
         long histories = review.holders().stream()
                 .filter(state::isLive)

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Stores the run-time values of node keys. The rules bound their size and leave their meaning to the nodes, so that
-/// voters of all versions decide alike. Removing values is never refused.
+/// Stores the run-time node settings. The rules bound their size and leave their meaning to the nodes, so that voters
+/// of all versions decide alike. Removing values is never refused.
 public final class SettingRules {
     /// The maximum length of a key or a value.
     public static final int TEXT_CHARS_MAX = 300;

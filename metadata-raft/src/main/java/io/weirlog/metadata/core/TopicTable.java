@@ -114,7 +114,7 @@ public final class TopicTable {
 
     /// Returns the subject's topics in the order of their names, without visiting the others.
     public Stream<TopicImage> of(CapacitySubject.Topics subject) {
-        // The characters of topic names all sort before this one.
+        // Every character of a topic name sorts before Character.MAX_VALUE.
         return new Listing(ids.subMap(subject.prefix(), true, subject.prefix() + Character.MAX_VALUE, false))
                 .stream().filter(topic -> subject.includes(topic.name()));
     }

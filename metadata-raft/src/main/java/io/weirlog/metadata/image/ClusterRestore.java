@@ -3,10 +3,9 @@ package io.weirlog.metadata.image;
 import java.util.UUID;
 import org.pcollections.TreePSet;
 
-/// The progress of the restore of a whole backup. Each topic has its own in its [TopicOrigin].
+/// The progress of the restore of a whole backup. Each topic's progress is in its [TopicOrigin].
 ///
-/// @param entries fingerprints of the users, tokens, roles, rules, quotas and settings that are back; empty once all
-/// are
+/// @param entries fingerprints of the restored users, tokens, roles, rules, quotas and settings; empty at the end
 /// @param deletedTopics the backup's ids of the topics that were restored and later deleted
 public record ClusterRestore(
         String backup,

@@ -1,9 +1,8 @@
 package io.weirlog.metadata.image;
 
-/// Where a node listens: a host name or address, and a port. Names are preferred: they survive a move of the
-/// node.
+/// A node's host and port. Host names are preferred to addresses, because they survive a move of the node.
 ///
-/// Plain data, as it came from a configuration or a request; the metadata machine refuses illegal ones.
+/// The constructor does not validate the values. The metadata state machine rejects invalid endpoints.
 public record Endpoint(String host, int port) {
     @Override
     public String toString() {

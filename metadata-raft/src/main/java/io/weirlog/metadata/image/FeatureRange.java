@@ -3,7 +3,7 @@ package io.weirlog.metadata.image;
 /// The inclusive range of feature levels that a node supports. The cluster runs at one level that all its nodes
 /// support. That level rises only when a higher one is finalized, so an upgrade can be rolled back until then.
 ///
-/// Plain data, as it came from a node; the metadata machine refuses illegal ones.
+/// The constructor does not validate the values. The metadata state machine rejects invalid ranges.
 public record FeatureRange(int min, int max) {
     /// The level of the first version, and of each cluster until a higher one is finalized.
     public static final int FIRST_LEVEL = 1;

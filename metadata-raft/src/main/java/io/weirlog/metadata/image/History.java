@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /// continuations of the same copy differ from their first command on.
 ///
 /// @param origin the id of the first era, which all copies of one quorum share
-/// @param eras the latest ones, oldest first; empty below feature level 4
+/// @param eras the latest eras, oldest first; empty below feature level 4
 /// @param skipped the indexes that recoveries have skipped. A metadata index is the Raft log's index plus this number
 /// @param recovery the open recovery, or else the last one
 public record History(long origin, List<Era> eras, long skipped, Recovery recovery) {

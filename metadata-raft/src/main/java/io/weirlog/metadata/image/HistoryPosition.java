@@ -4,14 +4,14 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Names one state of the metadata among all histories. An index alone does not, because metadata can go back.
+/// Identifies one state of the metadata across all histories. An index alone is ambiguous after a rollback.
 ///
 /// @param origin see [History#origin]
 /// @param era the id of the [History.Era] that the state belongs to
 public record HistoryPosition(long origin, long era, long index) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{16})\\.([0-9a-f]{16})\\.([0-9]{1,18})");
 
-    /// The form in file names and in calls between nodes.
+    /// Returns the text form that is used in file names and in calls between nodes.
     public String text() {
         return HexFormat.of().toHexDigits(origin) + "." + HexFormat.of().toHexDigits(era) + "." + index;
     }

@@ -3,7 +3,7 @@ package io.weirlog.metadata.image;
 import io.weirlog.common.BrokerId;
 import java.util.List;
 
-/// A partition's part in a recovery.
+/// The state of one partition during a recovery from a metadata rollback.
 ///
 /// | Stage | Event | Next |
 /// |---|---|---|
@@ -30,7 +30,7 @@ public record PartitionReview(
 
     public enum Stage {
         SERVING,
-        /// The partition has had no leader since the metadata went back, so its logs are of one history.
+        /// The partition has had no leader since the metadata rollback, so its logs are of one history.
         COLLECTING,
         STOPPED,
         CONFLICT
@@ -64,15 +64,15 @@ public record PartitionReview(
         return new PartitionReview(stage, foreign, holders, BrokerLists.plus(logless, replica), surplus, discarded);
     }
 
-    /// The review of a serving partition ends with its last foreign log. A surplus that stayed would cost the partition
-    /// a replica in a later recovery.
+    /// Replaces both lists. The review of a serving partition ends when no foreign log remains. That also resets
+    /// `surplus`, which would otherwise cost the partition a replica in a later recovery.
     public PartitionReview with(List<BrokerId> nowForeign, List<BrokerId> nowDiscarded) {
         return nowForeign.isEmpty() && !isStopped()
                 ? serving(nowForeign, nowDiscarded)
                 : new PartitionReview(stage, nowForeign, holders, logless, surplus, nowDiscarded);
     }
 
-    /// A foreign log that leaves the replicas uncompared is set aside.
+    /// Marks a foreign log as discarded if its broker is removed from the replicas before the log was compared.
     public PartitionReview within(List<BrokerId> replicas) {
         return replicas.containsAll(foreign)
                 ? this

@@ -30,8 +30,8 @@ public record RebalanceImage(long id, long version, State state, Goal goal, Prog
     }
 
     /// @param removed the brokers to move all replicas off
-    /// @param trigger why `balance.auto` has started it; empty if an operator has
-    /// @param baselineMicros the 99th percentile of appends before the start; empty if there were too few
+    /// @param trigger why `balance.auto` has started the rebalance; empty if an operator has
+    /// @param baselineMicros the 99th percentile of append latency before the start; empty if there were too few
     public record Goal(List<BrokerId> removed, String trigger, long startedMillis, OptionalLong baselineMicros) {
         public Goal {
             removed = removed.stream().distinct().sorted().toList();
@@ -57,7 +57,7 @@ public record RebalanceImage(long id, long version, State state, Goal goal, Prog
     }
 
     /// @param slowedBytesPerSecond lowers each broker's `reassignment.bytes.per.second`
-    /// @param note why it waits, was planned again or has failed; may be empty
+    /// @param note why the rebalance waits, was planned again or has failed; may be empty
     public record Progress(Work done, Work left, OptionalLong slowedBytesPerSecond, String note) {
         public static final Progress NONE = new Progress(Work.NONE, Work.NONE, OptionalLong.empty(), "");
     }

@@ -6,7 +6,7 @@ import io.weirlog.common.TopicPartition;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The cluster's recovery from metadata that went back. No log is deleted while it is open (M6).
+/// The cluster's recovery from a metadata rollback. No log is deleted while it is open (M6).
 ///
 /// @param awaited the brokers that have not reported their logs yet, in order
 /// @param excused the absent brokers that an operator does not want to wait for, in order

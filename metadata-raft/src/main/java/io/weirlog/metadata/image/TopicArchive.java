@@ -9,9 +9,8 @@ import org.pcollections.TreePMap;
 /// The archived part of a topic.
 ///
 /// @param id names the topic's folder in the store. It is the topic's id, except that a restored topic may take over
-/// the
-///     folder of its source
-/// @param heads by partition. A partition has none until its leader has seen that the topic is archived
+///     the folder of its source
+/// @param heads each partition's archived range; absent until its leader has seen that the topic is archived
 /// @param origin present if the topic was restored from a checkpoint at feature level 4 or later
 public record TopicArchive(TopicId id, Map<Integer, ArchiveHead> heads, Optional<TopicOrigin> origin) {
     public TopicArchive {

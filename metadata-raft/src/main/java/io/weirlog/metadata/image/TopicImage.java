@@ -12,13 +12,13 @@ import org.pcollections.TreePVector;
 
 /// A topic with all its partitions.
 ///
-/// @param partitions each at the index of its number
+/// @param partitions indexed by partition number
 /// @param configs what was set explicitly, by key, in the order of the keys; also the values inherited from a node's
 ///     defaults. Read them with [io.weirlog.metadata.core.TopicConfigs#effective]
 public record TopicImage(
         String name, TopicId id, List<PartitionImage> partitions, Map<String, String> configs, TopicArchive archive) {
     public TopicImage {
-        // Persistent collections, so that a change of one partition of ten thousand copies a path and not a list.
+        // Persistent collections let one partition of ten thousand change without a copy of the whole list.
         partitions = partitions instanceof PVector<PartitionImage> ? partitions : TreePVector.from(partitions);
         configs = configs instanceof TreePMap<String, String> ? configs : TreePMap.from(configs);
         Invariant.check(!partitions.isEmpty(), "topic %s has no partitions", name);
@@ -39,7 +39,6 @@ public record TopicImage(
         return new TopicImage(name, id, partitions, configs, changed);
     }
 
-    /// The partition of that number, if the topic has it.
     public Optional<PartitionImage> partition(int partition) {
         return partition >= 0 && partition < partitions.size()
                 ? Optional.of(partitions.get(partition))

@@ -13,7 +13,7 @@ import org.pcollections.TreePMap;
 ///
 /// @param heads the heads of the source. They have contents only while records remain to be copied
 /// @param folders the archive ids of the source and its ancestors, whose objects the topic may name
-/// @param finished whether the topic's records and its readers' offsets are back
+/// @param finished whether the topic's records and its readers' offsets are restored
 public record TopicOrigin(
         String backup,
         long checkpointMillis,

@@ -75,7 +75,7 @@ public final class MetadataFiles {
         }
     }
 
-    /// A running node renames the file that it writes when it begins the next one.
+    /// Reads a segment, under its new name if a running node has rolled and renamed it meanwhile.
     private static RaftLogFile read(Path file) throws IOException {
         try {
             return RaftLogFile.read(file);

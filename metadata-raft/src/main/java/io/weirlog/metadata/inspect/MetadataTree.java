@@ -26,7 +26,6 @@ import java.util.TreeMap;
 public final class MetadataTree {
     private MetadataTree() {}
 
-    /// The whole state.
     public static Map<String, Object> of(long index, MetadataImage image) {
         var tree = new LinkedHashMap<String, Object>();
         tree.put("index", index);

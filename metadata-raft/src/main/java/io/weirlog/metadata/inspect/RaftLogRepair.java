@@ -18,11 +18,11 @@ public final class RaftLogRepair {
     private RaftLogRepair() {}
 
     public sealed interface Result {
-        /// Nothing is torn.
+        /// The log has no torn write.
         record Whole() implements Result {}
 
-        /// @param position where the file ends now, or would
-        /// @param bytes how many were cut, or would be
+        /// @param position the file's length after the truncation, which a dry run only plans
+        /// @param bytes the number of truncated bytes
         /// @param copy the file as it was; absent in a dry run
         record Cut(Path file, long position, long bytes, Optional<Path> copy) implements Result {}
     }

@@ -97,7 +97,7 @@ public final class SoleVoter {
         return voter;
     }
 
-    /// A repetition opens the recovery again, because the directory may be a copy that has been started before.
+    /// Returns the command that opens a recovery. A repeated run needs it too: this copy may have been started before.
     private static Optional<byte[]> opening(MetadataImage image) {
         var open = new HistoryRequest.Open(Optional.empty(), System.currentTimeMillis());
         return Feature.HISTORY.isIn(image.featureLevel())

@@ -28,14 +28,14 @@ final class StoppedNode {
         }
         var home = metadata.toAbsolutePath().normalize();
         checkOwner(metadata, home.resolveSibling("node.properties"));
-        // A starting node locks the metadata only after it has asked the other controllers.
+        // Also take the node's lock, because a starting node locks the metadata only after asking other controllers.
         var nodeLock = home.resolveSibling("node.lock");
         return Files.exists(nodeLock)
                 ? locked(nodeLock, metadata, _ -> locked(lockFile, metadata, change))
                 : locked(lockFile, metadata, change);
     }
 
-    /// The node would refuse to start with the metadata of another cluster or node.
+    /// Rejects the metadata of another cluster or node, with which this node would refuse to start.
     private static void checkOwner(Path metadata, Path nodeProperties) throws IOException, MetadataFilesException {
         if (!Files.exists(nodeProperties)) {
             return;

@@ -92,7 +92,7 @@ public final class MetadataQuorum implements AutoCloseable {
         return QuorumDirectory.formerVoter(directory);
     }
 
-    /// Waits until this node leads the quorum and has applied its log, or knows who does.
+    /// Waits until this node leads the quorum and has applied its log, or knows the leader.
     ///
     /// @throws MetadataUnavailableException if that takes too long, this member has failed, or the wait is
     ///     interrupted
@@ -100,13 +100,13 @@ public final class MetadataQuorum implements AutoCloseable {
         status.awaitReady(timeout);
     }
 
-    /// Proposes to this member, which answers while it is the active one.
+    /// Returns a client that proposes to this member. Proposals succeed only while it is the active controller.
     public MetadataClient client() {
         return client;
     }
 
-    /// Makes one attempt to have an encoded command applied. Only the active member takes it. Completes on a
-    /// thread that must not be blocked; always normally.
+    /// Makes one attempt to apply an encoded command, which only the active controller accepts. The future never
+    /// fails, and completes on a thread that must not be blocked.
     public CompletableFuture<Submission> submit(byte[] command) {
         return node.submit(command);
     }

@@ -31,7 +31,7 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
     private final Submitter submitter;
     private final Duration timeout;
     private final Supplier<Optional<String>> outage;
-    /// Attempts and completions run here: the submitter's own threads may be those that apply the log.
+    /// Runs attempts and completions, because the submitter's own threads may be the ones that apply the log.
     private final Executor executor;
 
     private final Set<Proposal> underWay = ConcurrentHashMap.newKeySet();
@@ -70,7 +70,7 @@ public final class ProposingClient implements MetadataClient, AutoCloseable {
             return BACKOFF.millis(retries++);
         }
 
-        /// No attempt begins after this.
+        /// Ends the proposal, so that no further attempt begins.
         ///
         /// @return whether the command was certainly not and will certainly not be applied
         synchronized boolean end() {

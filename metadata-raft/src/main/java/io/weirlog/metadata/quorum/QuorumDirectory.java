@@ -78,7 +78,7 @@ final class QuorumDirectory implements AutoCloseable {
         };
     }
 
-    /// A node stores its leader's term before any entry, and is added only once it has the entries.
+    /// Term 0 proves that the node was never added: it must store its leader's term and entries before it is.
     private static boolean hasSeenNoTerm(Path votes) throws IOException {
         return new VotesFile(votes.resolveSibling("")).term().equals(OptionalLong.of(0));
     }
@@ -103,7 +103,7 @@ final class QuorumDirectory implements AutoCloseable {
         return membership == Membership.JOINED;
     }
 
-    /// Remembers that the Raft folder exists. To be called once it does and before this voter votes.
+    /// Records that the Raft directory exists. Call this after creating it, and before this voter votes.
     void formatted() throws IOException {
         write(true);
     }

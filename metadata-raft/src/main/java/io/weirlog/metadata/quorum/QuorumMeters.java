@@ -120,7 +120,7 @@ final class QuorumMeters implements AutoCloseable {
         try {
             return value.applyAsDouble(node.describe());
         } catch (MetadataUnavailableException e) {
-            return Double.NaN; // It is being closed.
+            return Double.NaN; // The Raft server is closing.
         }
     }
 

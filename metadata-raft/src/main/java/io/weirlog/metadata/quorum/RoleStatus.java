@@ -53,7 +53,7 @@ final class RoleStatus implements AutoCloseable {
     }
 
     void fail(Throwable cause) {
-        // A waiting start must wake up once the failure is visible.
+        // Signal again once the future is complete, so that a thread in awaitReady wakes up and sees the failure.
         var _ = failure.completeAsync(() -> cause).thenRun(() -> become(new QuorumRole.Searching()));
         become(new QuorumRole.Searching());
     }

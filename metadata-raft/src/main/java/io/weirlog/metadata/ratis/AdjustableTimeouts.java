@@ -7,7 +7,7 @@ import org.apache.ratis.util.TimeDuration;
 
 /// The timeouts of a running Raft member. Ratis reads them at each use, but has no way to change them.
 final class AdjustableTimeouts implements DivisionProperties {
-    /// A leader sends two heartbeats within its shortest timeout. They must suffice for followers with any setting.
+    /// Caps a leader's minimum timeout, which is two heartbeat intervals, to suit followers with any election timeout.
     private static final int LEADER_MIN_MILLIS = 200;
 
     private final RaftServer.Division division;

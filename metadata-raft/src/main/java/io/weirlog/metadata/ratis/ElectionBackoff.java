@@ -13,7 +13,7 @@ package io.weirlog.metadata.ratis;
 final class ElectionBackoff {
     static final long LASTING_MILLIS = 5_000;
 
-    /// An ordinary failover takes one term, and two after a split vote.
+    /// The terms allowed before the timeout grows. An ordinary failover takes one, or two after a split vote.
     private static final int TERMS_FREE = 2;
 
     private static final int FACTOR_MAX = 8;

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 /// It times one unflushed entry after the other. The leader hands over if that entry is overdue, and a majority
 /// without the leader stored it in a fraction of the time. So leadership stays where all disks are slow alike.
 final class LateFlush {
-    /// How many times faster the others must have been.
+    /// The factor by which the other voters must have flushed an entry faster than the leader.
     private static final int FASTER = 4;
 
     private final long timeoutMillis;

@@ -16,8 +16,8 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 
-/// The metrics of one part of Ratis. Their names become `ratis.PART.NAME`, with the member's own name cut out, so
-/// that all nodes have the same.
+/// The metrics of one part of Ratis. Their names become `ratis.PART.NAME`, with the member's own name cut out, so that
+/// all nodes report the same metric names.
 final class MeterGroup implements RatisMetricRegistry {
     private static final Pattern MEMBER = Pattern.compile("\\d*@?group-[0-9A-F]{12}[:_.]?");
     private static final Pattern FOREIGN = Pattern.compile("[^A-Za-z0-9]+");

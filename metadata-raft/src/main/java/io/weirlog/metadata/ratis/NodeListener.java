@@ -14,7 +14,7 @@ public interface NodeListener {
     /// A snapshot has replaced the state. Calls of this method and [#applied] arrive in log order.
     void restored(MetadataState state);
 
-    /// One command was committed and applied. In the order of the log.
+    /// Called for each committed command after it is applied, in log order.
     void applied(Applied applied);
 
     /// Whether that voter is known to have another history, so that its messages must be refused.

@@ -54,7 +54,7 @@ final class RaftPortNegotiator implements ProtocolNegotiator {
 
     private final class FirstByteHandler extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler connection;
-        /// One of these events starts gRPC's own negotiation.
+        /// The events to replay once the first byte has arrived. One of them starts gRPC's own negotiation.
         private final List<Object> missed = new ArrayList<>(1);
 
         private @Nullable Future<?> deadline;

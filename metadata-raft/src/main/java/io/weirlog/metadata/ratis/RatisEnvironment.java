@@ -5,7 +5,7 @@ import org.apache.ratis.util.ExitUtils;
 /// Disables Ratis' process-wide side effects, once per process: exiting the JVM and handling uncaught exceptions.
 final class RatisEnvironment {
     static {
-        // Loading ExitUtils makes it the process's handler of uncaught exceptions, and that one ends the process.
+        // Save the uncaught exception handler, because loading ExitUtils installs one that exits the process.
         var handler = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler(handler);

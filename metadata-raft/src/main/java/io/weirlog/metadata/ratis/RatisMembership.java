@@ -209,7 +209,7 @@ final class RatisMembership {
         return transfer(peerId(heir), timeout);
     }
 
-    /// Ends this node's leadership without an heir. The voters elect the next leader after their election timeout.
+    /// Steps down without naming a successor. The voters elect the next leader after their election timeout.
     CompletableFuture<Boolean> stepDown(Duration timeout) {
         return transfer(null, timeout);
     }

@@ -171,7 +171,7 @@ public final class RatisNode implements AutoCloseable {
         Thread.ofPlatform().daemon().name("metadata-quorum-close").start(this::closeServer);
     }
 
-    /// Ratis would begin to vote before it finds the port taken.
+    /// Checks that the port is free, because Ratis would begin to vote before it finds the port taken.
     private static void checkAddress(QuorumConfig config) throws QuorumStartException {
         var bind = config.bind();
         try (var probe = new ServerSocket()) {
@@ -222,12 +222,11 @@ public final class RatisNode implements AutoCloseable {
         return machine.snapshotFile();
     }
 
-    /// Returns this member's current role.
     public QuorumRole role() {
         try {
             return Roles.of(server.getDivision(group.getGroupId()));
         } catch (IOException e) {
-            return new QuorumRole.Searching(); // It is closed.
+            return new QuorumRole.Searching(); // The Raft server is closed.
         }
     }
 
@@ -278,7 +277,7 @@ public final class RatisNode implements AutoCloseable {
         }
     }
 
-    /// Changes the voters from exactly `current` to `next`, which differ by one. Completes normally.
+    /// Changes the voters from exactly `current` to `next`, which differ by one voter. The future never fails.
     public CompletableFuture<MembershipResult> setVoters(
             List<QuorumConfig.Voter> current, List<QuorumConfig.Voter> next) {
         return membership.set(current, next);
@@ -291,7 +290,7 @@ public final class RatisNode implements AutoCloseable {
         return membership.handOver(heir, timeout);
     }
 
-    /// Hands an encoded command to the log. Completes on a thread that must not be blocked; always normally.
+    /// Submits an encoded command. The future never fails, and completes on a thread that must not be blocked.
     public CompletableFuture<Submission> submit(byte[] command) {
         long callId = attempts.begin();
         var begun = Timer.start();

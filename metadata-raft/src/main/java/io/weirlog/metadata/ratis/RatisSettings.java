@@ -14,15 +14,15 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// Ratis' settings. All nodes of a cluster must have the same.
+/// Builds the Ratis configuration, which must be equal on all nodes of a cluster.
 final class RatisSettings {
     private static final SizeInBytes APPENDER_BYTES_MAX = SizeInBytes.valueOf("4MB");
     /// Ratis requires the message limit to exceed the payload by at least a megabyte.
     private static final SizeInBytes MESSAGE_BYTES_MAX = SizeInBytes.valueOf("8MB");
-    /// Must hold one entry of the largest size.
+    /// The write buffer must hold one log entry of the largest size.
     private static final SizeInBytes WRITE_BUFFER_BYTES = SizeInBytes.valueOf("5MB");
 
-    /// Well below the largest message, which a snapshot of a large cluster would not fit.
+    /// Snapshots are sent in chunks well below the message limit, which a large cluster's snapshot would exceed.
     private static final SizeInBytes SNAPSHOT_CHUNK_BYTES = SizeInBytes.ONE_MB;
 
     private static final int PREALLOCATED_BYTES_MAX = 1 << 20;
@@ -62,8 +62,8 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeoutMillis / 2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(timeoutMillis));
         long roundMillis = Math.max(1_000, timeoutMillis);
-        // Voters start at different times, so the first one waits for the others. A sole voter need not wait. But
-        // others may have joined since, and this timeout also bounds the wait for their votes.
+        // The first election is delayed, because voters start at different times. A sole voter's delay is short but not
+        // zero: others may have joined since, and this timeout also bounds the wait for their votes.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(single ? 30 : roundMillis));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(single ? 60 : 2 * roundMillis));
         // How long a node that joins may be silent before the change is given up.
@@ -71,14 +71,14 @@ final class RatisSettings {
         // This makes Ratis report a missing leader at the second failed election.
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, millis(1));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(roundMillis));
-        // The default of 10 s keeps a leader that lost its majority from standing for election again for as long.
+        // By default, a leader that has lost its majority could not stand for election again for 10 s.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(500));
         // By default Ratis closes itself after a process pause of one minute. Stepping down is enough.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1_000, TimeUnit.DAYS));
-        // A leader that was paused asks a majority before it answers a read.
+        // Reads must be confirmed by a majority, because a paused leader may have been replaced.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, millis(1_000));
-        // Retries are answered from our own state, which survives a failover; this cache does not.
+        // Keep Ratis' retry cache small. Retries are answered from the metadata state, which survives a failover.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(10_000));
     }
 
@@ -98,7 +98,7 @@ final class RatisSettings {
         // acknowledges entries that it does not have. One failed append also fails all later ones. Both happen when a
         // leader reconnects while the old connection still delivers requests.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        // M1: nothing counts before it is on disk. Asynchronous flushes go on even if one has failed.
+        // An entry must be on disk before it is acknowledged (M1). Asynchronous flushes would continue after a failure.
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, CorruptionPolicy.EXCEPTION);

@@ -50,7 +50,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final NodeListener listener;
     private final Attempts attempts;
     private final StateChecks checks;
-    /// Notices come on several threads; see [#tellRole].
+    /// Serializes [#tellRole], because Ratis reports role changes on several threads.
     private final ReentrantLock roleLock = new ReentrantLock();
 
     private final LogWriter logWriter = new LogWriter();

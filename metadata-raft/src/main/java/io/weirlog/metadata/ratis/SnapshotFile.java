@@ -4,5 +4,5 @@ import java.time.Instant;
 
 /// A snapshot of the metadata on this node's disk.
 ///
-/// @param index the log entry up to which it goes
+/// @param index the index of the last log entry that the snapshot includes
 public record SnapshotFile(long index, long sizeBytes, Instant written) {}

@@ -72,7 +72,7 @@ final class VoterConnections implements AutoCloseable {
                 }
                 return new Sight.Leads(silence);
             } catch (IllegalStateException e) {
-                return new Sight.Follows(); // A new term began, or it leads no longer: the next look tells.
+                return new Sight.Follows(); // The term or role has just changed. The next check sees the new one.
             }
         }
         if (info.getLeaderId() != null) {

@@ -128,7 +128,7 @@ final class VoterRequests implements ServerInterceptor {
                 }
             }
 
-            @SuppressWarnings("unchecked") // What is put in the place of a message is of its own type.
+            @SuppressWarnings("unchecked") // A rewritten message has the type of the original.
             private void take(Q message) {
                 if (closed) {
                     refuse(Status.UNAVAILABLE.withDescription("controller " + self + " stops"));
@@ -161,7 +161,7 @@ final class VoterRequests implements ServerInterceptor {
         };
     }
 
-    /// Returns false, without running it, if another append does not end in time.
+    /// Runs `append` under the lock. Returns false, without running it, if another append holds the lock too long.
     private boolean appendAlone(Runnable append) {
         try {
             if (!appending.tryLock(WRITE_SECONDS_MAX, TimeUnit.SECONDS)) {

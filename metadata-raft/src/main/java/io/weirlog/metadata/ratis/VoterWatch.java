@@ -100,7 +100,7 @@ final class VoterWatch implements AutoCloseable {
         return new LateFlush.Sight(logEnd, flushedEnd, matchEnds);
     }
 
-    /// The request takes a lock that a thread may hold while it waits for the disk, so it has a thread of its own.
+    /// Transfers leadership on a separate thread, because Ratis takes a lock whose holder may be waiting for the disk.
     private void handOver(BrokerId heir, long nowMillis) {
         if (nowMillis < nextHandOverMillis || !asking.compareAndSet(false, true)) {
             return;
@@ -116,8 +116,8 @@ final class VoterWatch implements AutoCloseable {
         });
     }
 
-    /// Ratis refuses a hand-over until the term's first entry or a change of the voters is committed, and both need
-    /// this voter's disk.
+    /// Steps down if the transfer failed and the disk still hangs. Ratis refuses a transfer until the term's first
+    /// entry or a change of the voters is committed, and both need this voter's disk.
     private void stepDownUnless(boolean handedOver) {
         if (!handedOver && flushWaitMillis >= timeouts.flushMillis()) {
             var _ = membership.stepDown(HAND_OVER_MAX);

@@ -2,6 +2,6 @@ package org.apache.ratis.metrics.impl;
 
 import io.weirlog.metadata.ratis.RatisMeters;
 
-/// The class that Ratis loads by this name for its metrics: ours, in the place of the one that brings JMX and a
-/// second metrics library.
+/// Ratis loads its metrics implementation by this class name. This class replaces the default one, which would bring in
+/// JMX and a second metrics library.
 public final class MetricRegistriesImpl extends RatisMeters {}
