@@ -14,7 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 final class DeleteRecordsQueue {
     private final Set<PartitionHost> underWay = ConcurrentHashMap.newKeySet();
 
-    /// Any thread. The result comes on any thread, possibly before this returns.
+    /// Any thread may call this. The result completes on any thread, possibly before this method returns.
     CompletableFuture<DeletionResult> ask(PartitionHost host, Optional<Offset> before) {
         if (!underWay.add(host)) {
             return CompletableFuture.completedFuture(

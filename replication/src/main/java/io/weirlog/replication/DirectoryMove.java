@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 ///                                            switch cannot be undone        the disk answers
 /// ```
 ///
-/// For the thread of [DirectoryMover], which waits for both disks and for the replica's owner.
+/// Only the thread of [DirectoryMover] may use it. That thread waits for both disks and for the replica's owner.
 final class DirectoryMove {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryMove.class);
     private static final long DRAIN_MILLIS_MAX = 1_000;
@@ -69,7 +69,7 @@ final class DirectoryMove {
         this.source = StorageFailures.folderOf(log.directory());
         this.target = target;
         this.staging = DeletedDirectory.of(target.resolve(host.name()));
-        // A full disk may have kept the original of an earlier move. A start could restore that in place of this one.
+        // Delete any original that an earlier move left on a full disk. A restart could restore it instead of this log.
         for (var folder : disks.directories.online()) {
             new DirectorySwitch(disks.storage, folder, host.name()).deleteOriginal();
         }
@@ -94,8 +94,7 @@ final class DirectoryMove {
         return copy.sizeBytes();
     }
 
-    /// Whether the replica kept its log at the last attempt to switch, as it does while it waits for its disk or
-    /// for the controller.
+    /// Whether the replica refused the last switch, as it does while it waits for its disk or for the controller.
     boolean wasRefused() {
         return refused;
     }
@@ -134,7 +133,7 @@ final class DirectoryMove {
         return bytes;
     }
 
-    /// Otherwise the replica would be closed for as long as the disk takes to write its whole page cache.
+    /// Syncs the log while it still serves. Otherwise it would stay closed until all its dirty pages are written.
     private void syncOriginal() throws IOException {
         try {
             log.sync();
@@ -172,7 +171,7 @@ final class DirectoryMove {
         }
     }
 
-    /// Only reads the original, so the replica can have that back while this thread waits for the target.
+    /// Copies the rest. It only reads the original, so the replica can reopen that log if the target disk hangs.
     private void finishCopy() throws IOException {
         var decided = new AtomicBoolean();
         Runnable giveUp = () -> {
@@ -207,7 +206,7 @@ final class DirectoryMove {
         host.shard().moveTo(services.hosted().shardOf(host.assignment().id(), new Placement.In(directory)), host);
         services.logs().resume(host, directory);
         LOG.info("{} has moved from {} to {}", host.name(), source, target);
-        // A backup of either directory from before the move is an older copy now (R10).
+        // Raise both generations, so that a backup from before the move is recognised as outdated (R10).
         disks.generations().changed(source);
         disks.generations().changed(target);
         try {
@@ -233,7 +232,7 @@ final class DirectoryMove {
                 ended.set(true);
             }
         } catch (DirectorySwitch.Undecided e) {
-            done = true; // The copy may have the name on disk, so it must stay whole.
+            done = true; // The copy may already have the partition's name, so it must not be deleted.
             services.logs().abandon(host, e);
             disks.failures.cannotOpen(staging, e);
             disks.failures.cannotOpen(log.directory(), e);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out a broker's [DirectoryMoves], one at a time and at the permitted rate. Its thread starts with the first.
+/// Runs a broker's [DirectoryMoves] one at a time, at the permitted rate. Its thread starts with the first move.
 final class DirectoryMover {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryMover.class);
     private static final long LOOK_MILLIS = 200;
@@ -134,7 +134,7 @@ final class DirectoryMover {
         return begun;
     }
 
-    /// Returns the pause that keeps the rate, in milliseconds.
+    /// Advances the move, and returns the pause that the rate limit requires, in milliseconds.
     private long advance(Running now) throws IOException, InterruptedException, ExecutionException {
         if (!wanted.isWanted(now.host(), now.target())) {
             end();

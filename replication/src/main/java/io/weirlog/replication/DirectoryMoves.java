@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 ///
 /// Thread-safe. The lock is never held while a disk works.
 public final class DirectoryMoves implements DirectoryMover.Demand {
-    /// Requests for replicas that this broker does not have yet, besides one for each that it has.
+    /// Requests for replicas that are not here yet are refused once requests outnumber hosted replicas by this many.
     private static final int EARLY_REQUESTS_MAX = 10_000;
 
     private static final long EARLY_REQUEST_NANOS = Duration.ofMinutes(10).toNanos();
@@ -46,7 +46,8 @@ public final class DirectoryMoves implements DirectoryMover.Demand {
     private volatile OptionalLong ownRate = OptionalLong.empty();
     private final Map<TopicPartition, Request> requests = new LinkedHashMap<>();
     private final Map<PartitionHost, Failure> failures = new HashMap<>();
-    /// The rest of the latest search. A search before each attempt would be quadratic while thousands keep failing.
+    /// The remaining results of the last search for due moves. A search before each attempt would take quadratic time
+    /// while thousands of moves keep failing.
     private final Queue<PartitionHost> due = new ArrayDeque<>();
 
     private Set<Path> evacuated = Set.of();
@@ -80,7 +81,7 @@ public final class DirectoryMoves implements DirectoryMover.Demand {
         });
     }
 
-    /// Gives these moves a rate of their own. Empty: the rate of moves between brokers applies.
+    /// Sets the rate limit of moves between directories. If it is empty, the limit of moves between brokers applies.
     public void throttle(OptionalLong bytesPerSecond) {
         ownRate = bytesPerSecond;
     }
@@ -151,7 +152,7 @@ public final class DirectoryMoves implements DirectoryMover.Demand {
         return Stream.concat(mover.running().stream(), waiting).toList();
     }
 
-    /// A cordon of the target ends a request.
+    /// Returns the directory requested for the replica, unless that directory has been cordoned since.
     synchronized Optional<Path> requested(TopicPartition id) {
         return Optional.ofNullable(requests.get(id))
                 .map(Request::target)
@@ -175,7 +176,7 @@ public final class DirectoryMoves implements DirectoryMover.Demand {
                         .isPresent();
     }
 
-    /// An offline directory may hold the original of an earlier move. A start could not choose between two.
+    /// An offline directory may hold the original of an earlier move, and a restart cannot choose between two of them.
     private boolean hasOfflineDirectory() {
         return directories.online().size() < config.dataDirectories().size();
     }

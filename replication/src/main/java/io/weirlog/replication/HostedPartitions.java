@@ -41,7 +41,7 @@ public final class HostedPartitions {
     /// Owners with a tick in their queue. An owner whose disk hangs gets no second one.
     private final Set<Shard> ticking = ConcurrentHashMap.newKeySet();
 
-    /// Partitions whose retention is queued, likewise.
+    /// Partitions with a retention task in their owner's queue. They get no second one.
     private final Set<PartitionHost> retaining = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closing;
@@ -116,7 +116,6 @@ public final class HostedPartitions {
         return all().stream().map(PartitionHost::status).toList();
     }
 
-    /// The partitions that are hosted now.
     public Set<TopicPartition> ids() {
         // Avoid `Set.copyOf` here; `TopicPartition` explains why.
         return Collections.unmodifiableSet(new HashSet<>(hosts.keySet()));
@@ -164,8 +163,7 @@ public final class HostedPartitions {
         hosts.clear();
     }
 
-    /// Completes once these partitions are open and have taken the roles of the assignments so far, or have failed
-    /// to.
+    /// Completes once these partitions are open and have taken their latest assigned roles, or have failed to.
     CompletableFuture<Void> settled(Collection<TopicPartition> ids) {
         return CompletableFuture.allOf(ids.stream()
                 .map(hosts::get)

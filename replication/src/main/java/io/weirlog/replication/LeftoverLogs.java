@@ -38,8 +38,8 @@ final class LeftoverLogs {
         this.threads = threads;
     }
 
-    /// Puts aside the directories of partitions that are not in `expected`, for an operator to look at. For the
-    /// time before the first partition is opened.
+    /// Puts aside the directories of partitions that are not in `expected`, for an operator to look at. Call it before
+    /// the first partition is opened.
     void quarantineUnexpected(Set<String> expected) {
         for (var stray : directories.quarantineUnexpected(expected)) {
             LOG.warn("the metadata has no partition for a directory; it is kept as {}", stray);
@@ -70,7 +70,7 @@ final class LeftoverLogs {
         }
     }
 
-    /// Deletes the records that were cut from these topics. A copy that no scan has found yet goes at the next start.
+    /// Deletes the kept copies of these topics' truncated records. The next start deletes any that no scan has found.
     void deleteTails(Set<TopicId> deleted) {
         for (var root : directories.online()) {
             var copies = tails.of(root, deleted);

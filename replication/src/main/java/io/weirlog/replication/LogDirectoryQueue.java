@@ -29,9 +29,9 @@ final class LogDirectoryQueue {
     /// The most recently requested turn for each directory name.
     private final Map<String, Turn> last = new HashMap<>();
 
-    /// Asks for a turn, which lasts until [#leave].
+    /// Requests exclusive use of the log's directory, which lasts until [#leave].
     ///
-    /// @return completes once all hosts before have left
+    /// @return completes once all earlier hosts have left
     synchronized CompletableFuture<Void> enter(PartitionHost host) {
         var turn = new Turn(host.name());
         turns.put(host, turn);

@@ -116,7 +116,7 @@ final class LogDisposal {
         }
     }
 
-    /// A log whose creation has failed names no topic yet, and has no segment.
+    /// Also matches a directory without segments, because a log whose creation has failed has no topic id yet.
     private boolean isOfTopic(Path directory, TopicId topic) {
         try {
             return storage.list(directory).stream().noneMatch(name -> name.endsWith(".log"))
@@ -193,7 +193,7 @@ final class LogDisposal {
                 log.close();
             }
             if (closing && log.isPoisoned()) {
-                unclean = true; // By a sync that was under way when its owner had ended.
+                unclean = true; // A sync that was still in flight when the owner ended has failed.
             }
         } catch (IOException e) {
             unclean = true;

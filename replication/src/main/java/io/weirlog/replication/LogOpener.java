@@ -80,7 +80,7 @@ final class LogOpener {
             return new KeptOut(shortened.get());
         }
         var saved = makeReady(log, host.assignment());
-        // An older copy may end with records that were truncated since. Its leader says what is committed.
+        // A restored older copy may end with records that were truncated since, so trust only its leader's watermark.
         var isDistrusted =
                 shortened.isPresent() && host.assignment().metadata().replicas().size() > 1;
         return new Opened(
@@ -104,7 +104,7 @@ final class LogOpener {
             return watermark;
         } catch (IOException | RuntimeException e) {
             try {
-                log.close(); // It may be opened again.
+                log.close(); // Close the log, because the opening may be retried.
             } catch (IOException closing) {
                 e.addSuppressed(closing);
             }

@@ -103,7 +103,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         }
     }
 
-    /// Logs how far the start has come. Another thread measures the total: it may look into ten thousand directories.
+    /// Logs the progress of recovery. Another thread measures the total size, which may span ten thousand directories.
     void reportRecovery() {
         if (progress.wantsTotal()) {
             threads.all().stream()
@@ -121,7 +121,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             case Placement.In(var directory) -> {
                 var executor = host.assignment().isNew() ? threads.of(directory) : recovering;
                 var free = turns.enter(host);
-                turns.hold(host); // Until it is open, besides until it is released.
+                turns.hold(host); // Keep the directory until the opening ends, even if the host is released first.
                 // During shutdown the executor rejects the task, and the log is not opened.
                 var _ = free.thenRun(() -> executor.execute(() -> opened.accept(openNow(directory, host))));
             }
@@ -219,7 +219,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         }
     }
 
-    /// A read may succeed the next time. After a failed sync, a success would prove nothing (L6).
+    /// Retries after an I/O error, unless a sync has failed: a later success would then prove nothing (L6).
     private void retryAfterError(PartitionHost host, IOException failure, int retries, Runnable attempt) {
         if (failedSyncs.hasAny()) {
             failed(host, failure);
@@ -385,7 +385,7 @@ final class PartitionLogs implements PartitionHost.Disk {
             try {
                 threads.of(log.directory()).execute(() -> disposal.discard(host, log));
             } catch (RejectedExecutionException e) {
-                disposal.discard(host, log); // All is being closed: nothing is deleted any more.
+                disposal.discard(host, log); // The broker is shutting down, so this only closes the log.
             }
             return;
         }

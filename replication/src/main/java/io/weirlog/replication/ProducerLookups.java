@@ -16,8 +16,8 @@ final class ProducerLookups {
     private final Map<PartitionHost, CompletableFuture<Optional<List<ProducerTable.Entry>>>> underWay =
             new ConcurrentHashMap<>();
 
-    /// Any thread. The answer comes on the owner's thread, or before this returns; empty unless this broker leads the
-    /// partition.
+    /// Any thread may call this. The result completes on the owner's thread or before this method returns. It is empty
+    /// unless this broker leads the partition.
     CompletableFuture<Optional<List<ProducerTable.Entry>>> ask(PartitionHost host) {
         var mine = new CompletableFuture<Optional<List<ProducerTable.Entry>>>();
         var first = underWay.putIfAbsent(host, mine);

@@ -6,17 +6,17 @@ import java.util.Optional;
 
 /// A broker's progress in opening the partitions that it had at startup.
 ///
-/// @param partitions to be opened, so far as they are known
+/// @param partitions the number of partitions to open, as far as it is known
 /// @param recovered the number of partitions done so far
 /// @param recoveredBytes the size of their logs
-/// @param left how long the others will take at the speed so far; empty if that cannot be said
+/// @param left the estimated remaining time; empty if there is no estimate yet
 public record RecoveryState(
         int partitions, int recovered, long recoveredBytes, Duration elapsed, Optional<Duration> left) {
     public int remaining() {
         return partitions - recovered;
     }
 
-    /// `812/10000 partitions, 41.0 GiB, 12 s left`
+    /// Returns a text such as `812/10000 partitions, 41.0 GiB, 12 s left`.
     @Override
     public String toString() {
         return recovered + "/" + partitions + " partitions, "

@@ -83,21 +83,20 @@ public final class ReplicaAssignments {
         disposal.leftovers().deleteRemoved(expected, isRemoved);
     }
 
-    /// Deletes the stray directories and cut records of deleted topics, in the background.
+    /// Deletes the stray directories of deleted topics and the copies of their truncated records, in the background.
     public void deleteStrays(Set<TopicId> deleted) {
         if (!deleted.isEmpty()) {
             disposal.leftovers().deleteStrays(deleted);
         }
     }
 
-    /// Stops hosting a partition, and puts its log aside unless it is empty. Every record counts as overruled.
+    /// Stops hosting a partition, and puts its log aside unless it is empty, as after an unclean election.
     public void keepAside(TopicPartition id) {
         delete(id, Optional.of(new LeaderEpoch(Integer.MAX_VALUE)));
     }
 
-    /// Puts aside the directories of partitions that are not in `expected` (by display name), for an operator to
-    /// look at. Expected ones that are not there count as lost (`ShortLog`). For the time before the first
-    /// partition is assigned.
+    /// Puts aside the directories of partitions that are not in `expected` (by display name), for an operator to look
+    /// at. Missing expected ones count as lost (`ShortLog`). Call it before the first partition is assigned.
     public void quarantineUnexpected(Set<String> expected) {
         directories.expect(expected);
         disposal.leftovers().quarantineUnexpected(expected);

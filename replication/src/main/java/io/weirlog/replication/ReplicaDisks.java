@@ -44,7 +44,7 @@ public final class ReplicaDisks {
 
     final DataDirectories directories;
     final FailedSyncs failedSyncs;
-    /// Notes each failed sync in `failedSyncs`.
+    /// A storage that records each failed sync in `failedSyncs`.
     final Storage storage;
     final KnownWatermarks watermarks;
     final DirectoryFailures failures;
@@ -113,7 +113,7 @@ public final class ReplicaDisks {
                 && config.room().mayWrite(folder, 2L * config.sync().journalBytes()));
     }
 
-    /// The data directories, with the reason of those that are out of service.
+    /// Returns the data directories, each with the reason why it is offline, if it is.
     public Map<Path, Optional<String>> dataDirectories() {
         return directories.states();
     }
@@ -163,7 +163,7 @@ public final class ReplicaDisks {
         return directories.strayBytes(folder);
     }
 
-    /// The records that replicas have cut and kept aside, as of the last checkpoints of the watermarks.
+    /// Returns the copies that replicas have kept of truncated records, as of the last watermark checkpoints.
     public List<KeptTails.Tail> keptTails() {
         return tails.all();
     }
@@ -186,7 +186,7 @@ public final class ReplicaDisks {
         return watermarks.ofFormerLife(log.id(), log.directory()).isPresent() ? marks.foundBeside(log) : List.of();
     }
 
-    /// Forgets the saved watermarks of all other partitions, whose logs a start has deleted or put aside.
+    /// Forgets the saved watermarks of partitions outside `hosted`, whose logs were deleted or put aside at startup.
     public void keepWatermarksOf(Set<TopicPartition> hosted) {
         watermarks.keepOnly(hosted);
     }
@@ -199,7 +199,6 @@ public final class ReplicaDisks {
         return reports;
     }
 
-    /// The generations of the data directories.
     public DirectoryGenerations generations() {
         return generations;
     }

@@ -366,7 +366,7 @@ public final class ReplicaManager implements AutoCloseable {
         archiveCache = Optional.of(cache);
     }
 
-    /// Makes replicas ask before they delete archived records. The node calls it before it assigns partitions.
+    /// Makes replicas ask `guard` before they delete archived records. The node calls it before it assigns partitions.
     public void guardLocalCopies(ArchiveGuard guard) {
         archiveGuard = guard;
     }
@@ -415,7 +415,7 @@ public final class ReplicaManager implements AutoCloseable {
         awaitQuiet();
         followers.close();
         services.links().close();
-        // Openings first: each hands its log to a shard, and a shard that has closed would lose it.
+        // Finish opening logs first: each is handed to a shard, and a closed shard would lose it.
         logs.stop(config.closeGrace().toMillis() + 1000);
         if (hosted.size() > 0) {
             disks.watermarks.keepOnly(hosted.byId().keySet());
@@ -432,7 +432,7 @@ public final class ReplicaManager implements AutoCloseable {
         disks.syncer.close();
         streamers.shutdown();
         for (var log : released) {
-            unclean |= !log.isDone(); // Its owner has died, or hangs.
+            unclean |= !log.isDone(); // The log's owner has died or hangs.
             log.getNow(Optional.empty()).ifPresent(logs.disposal()::close);
         }
         disks.syncer.closeJournals();

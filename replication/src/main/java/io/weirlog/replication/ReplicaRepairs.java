@@ -28,7 +28,7 @@ public final class ReplicaRepairs {
 
     /// Reports possible damage in the leader's replica, whose batches this broker has relayed. Returns at once.
     public void damagedAt(BrokerId leader, LeaderEpoch epoch, TopicPartition id, OffsetRange range) {
-        // The leader validates what it reads for a repair.
+        // A repair request serves as the report, because the leader validates the batches that it reads for one.
         var _ = transport.fetch(leader, id, new RepairRequest(range, epoch, false));
     }
 
@@ -43,7 +43,7 @@ public final class ReplicaRepairs {
     }
 
     /// Gives up the [lost][ReplicaDamage#lost] ranges that lie wholly within a range. The replica asks the others once
-    /// more, and puts batches without records in place of what they do not supply. Returns at once.
+    /// more, and fills the offsets that they do not supply with empty batches. Returns at once.
     ///
     /// @return the ranges that it gives up
     public List<OffsetRange> skipLost(TopicPartition id, OffsetRange within) {

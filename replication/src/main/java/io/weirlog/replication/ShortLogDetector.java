@@ -32,8 +32,7 @@ final class ShortLogDetector {
         this.watermarks = watermarks;
     }
 
-    /// Detects a missing log. Call it before the opening, which creates the log: the next start would take it for
-    /// empty.
+    /// Detects a missing log. Call it before opening creates the log, or the next start would see an empty one instead.
     Optional<ShortLog> ofMissing(Path directory, PartitionAssignment assignment) {
         var saved = watermarks.ofFormerLife(assignment.id(), directory);
         return (saved.isPresent() || directories.wasMissing(directory)) && !storage.exists(directory)
@@ -41,11 +40,10 @@ final class ShortLogDetector {
                 : Optional.empty();
     }
 
-    /// A complete replica with `durability=fsync` has synced all committed records. If it cut damage among them as a
-    /// torn end, it would drop sound batches that other replicas may need.
+    /// Tells recovery which damage it may truncate. A complete replica with `durability=fsync` has synced all committed
+    /// records. Truncating damage among them as a torn write would drop valid batches that other replicas may need.
     ///
-    /// A wrong bit in later batches stays on disk until the replica may serve without them, so that a restart finds
-    /// it again.
+    /// Later corrupt batches stay on disk until the replica may serve without them, so that a restart finds them.
     ///
     /// @param formerEnd see [DiskFailureHandler#formerLogEnd]
     LogHints hints(

@@ -58,7 +58,7 @@ public final class TopicTraffic {
         return totals;
     }
 
-    /// Forgets all other topics: they were deleted, or their replicas moved away.
+    /// Drops the counters of topics outside `held`: they were deleted, or their replicas have moved away.
     public void keepOnly(Collection<TopicId> held) {
         partitions.keySet().removeIf(id -> !held.contains(id.topicId()));
     }

@@ -3,7 +3,7 @@ package io.weirlog.coordinator;
 /// Divides a broker's memory for one kind of coordinators among its machines. Thread-safe.
 ///
 /// A broker leads any number of the topic's partitions, and may have to load all of them at any moment. So each
-/// partition that it leads brings only its even part of the memory, and the state of the whole cluster fits into one
+/// partition that it leads gets only an equal part of the memory, and the state of the whole cluster fits into one
 /// broker. Half of a part belongs to its machine. The other halves form a pool, so that one large group can use the
 /// memory that the other partitions leave.
 public final class CoordinatorMemory {

@@ -29,7 +29,7 @@ public class HeldAnswers<A> {
         this.end = end;
     }
 
-    /// The records before `newEnd` are appended in the machine's epoch; later answers wait for them too.
+    /// Notes that the records before `newEnd` were appended in the machine's epoch. Later answers wait for them too.
     public void appended(Offset newEnd) {
         Invariant.check(!newEnd.isBefore(end), "G2: a coordinator's log shrinks from %s to %s", end, newEnd);
         end = newEnd;

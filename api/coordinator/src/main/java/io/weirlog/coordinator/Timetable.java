@@ -31,7 +31,7 @@ public final class Timetable<K extends Comparable<K>> {
         }
     }
 
-    /// When the key is due; empty if it has no time.
+    /// Returns the key's deadline, or empty if it has none.
     public OptionalLong atMillis(K key) {
         var due = byKey.get(key);
         return due == null ? OptionalLong.empty() : OptionalLong.of(due.atMillis());

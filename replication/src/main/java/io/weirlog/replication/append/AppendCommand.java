@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// @param expectedBaseOffset if present, append only if the log ends there
 /// @param epoch if present, append only in this leader epoch, because an offset does not identify the records before it
 /// @param imported whether it keeps the offsets that it had in another log, from `expectedBaseOffset` on
-/// @param deadlineNanos on `ReplicationClock.nanoTime`: when to answer at the latest
+/// @param deadlineNanos the deadline of the answer, on `ReplicationClock.nanoTime`
 /// @param completion receives the result exactly once, on the owner thread unless its disk hangs, and must not block;
 ///     an [AppendProgress] is also notified of the write
 /// @param transaction empty if the batch is not transactional
@@ -43,7 +43,6 @@ public record AppendCommand(
         Invariant.check(!imported || expectedBaseOffset.isPresent(), "an import to no offset");
     }
 
-    /// Creates a command without an obstacle.
     public AppendCommand(
             ReceivedPayload batch,
             int offsetCount,

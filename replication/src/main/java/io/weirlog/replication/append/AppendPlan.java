@@ -26,13 +26,14 @@ public record AppendPlan(boolean importing, List<AppendCommand> accepted, List<R
     /// @param first the position of the original, if known
     /// @param end an offset at or after the end of the original
     public record Repeated(AppendCommand command, Optional<Place> first, Offset end) {
-        /// Answers without a comparison.
+        /// Answers with an unknown outcome, without comparing the batch with its original.
         public void abandon(AppendResult.Unknown outcome) {
             command.batch().close();
             command.complete(outcome);
         }
 
-        /// Compares the batch with the log, which must hold the accepted ones by now. Empty if that has to wait.
+        /// Compares the batch with its original, once `accepted` is written. Returns empty if the producer must retry,
+        /// because another large batch is being compared.
         public Optional<AppendResult.Repeated> answer(PartitionLog log, LeaderEpoch epoch, Durability durability) {
             var batch = command.batch().buffer();
             var header = RecordBatch.of(batch);

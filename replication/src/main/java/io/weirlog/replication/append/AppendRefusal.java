@@ -41,10 +41,10 @@ public sealed interface AppendRefusal {
     /// The writer waits for all in-sync replicas, and there are fewer than `min.insync.replicas`.
     record NotEnoughReplicas(int inSync, int inSyncMin) implements AppendRefusal {}
 
-    /// A bound of the broker is reached: `limit` names it.
+    /// The broker has reached the limit that `limit` names.
     record Overloaded(String limit) implements AppendRefusal {}
 
-    /// A recovery is taking the newer heads of the archive. The writer may try again.
+    /// The topic takes no records until `weirlog archive resume` has finished. The writer may retry.
     record Paused() implements AppendRefusal {}
 
     /// The deadline passed while the append waited for its turn.

@@ -36,7 +36,7 @@ public sealed interface AppendResult {
     ///
     /// @param first the position of the original; empty if it is too old to be found
     /// @param acknowledgedBy as in [Appended]
-    /// @param reused present if other records have its sequence; every port refuses the append then
+    /// @param reused present if different records were appended with its sequence; the append is then refused
     /// @param uncertain whether it may be one of the producer's last five batches although `first` is empty
     record Repeated(
             Optional<First> first,

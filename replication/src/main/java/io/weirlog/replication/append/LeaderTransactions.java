@@ -41,12 +41,12 @@ public final class LeaderTransactions {
     private final Executor inRole;
     private final Consumer<List<AppendCommand>> appends;
     private final Map<Long, Line> lines = new HashMap<>();
-    /// The confirmed claims, by producer id. Each ends with the marker that the coordinator then owes this partition.
+    /// The confirmed transactional ids, by producer id. Each is kept until its transaction's marker arrives.
     private final Map<Long, String> claims = new HashMap<>();
 
     private int held;
 
-    /// One answer of the gate covers all batches of a line with the same producer epoch and claim.
+    /// One answer of the gate covers all held batches of a producer with the same epoch and transactional id.
     private record Subject(short epoch, Optional<String> claim) {
         static Subject of(AppendCommand command) {
             return new Subject(header(command).producerEpoch(), claimOf(command));
@@ -72,7 +72,7 @@ public final class LeaderTransactions {
         }
     }
 
-    /// @param inRole runs a task on the owner's thread if this broker leads in the same epoch still
+    /// @param inRole runs a task on the owner's thread if this broker still leads in the same epoch
     /// @param appends receives released batches, and treats them as new appends
     public LeaderTransactions(ReplicationClock clock, Executor inRole, Consumer<List<AppendCommand>> appends) {
         this.clock = clock;
@@ -216,7 +216,7 @@ public final class LeaderTransactions {
         List<AppendCommand> next = new ArrayList<>(batches.size());
         for (var command : batches) {
             if (!Subject.of(command).equals(subject)) {
-                next.add(command); // Of another transaction: it has a question of its own.
+                next.add(command); // This batch belongs to another transaction, and needs its own confirmation.
             } else if (refusal.isPresent()) {
                 command.refuse(refusal.get());
             } else {

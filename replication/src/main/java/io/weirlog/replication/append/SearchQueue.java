@@ -5,15 +5,15 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Paces the repeated batches that a leader must search in its log. A small request can cause thousands of reads, and
-/// the shard's other partitions wait for them. Only the owner thread may call it.
+/// Rate-limits a leader's searches for the originals of duplicate batches. A small request can cause thousands of
+/// reads, and the shard's other partitions wait for them. Only the owner thread may call it.
 public final class SearchQueue {
     static final int WAITING_MAX = 10_000;
-    /// Waiting batches hold memory that all appends of the broker share. A larger batch waits alone.
+    /// Waiting batches use memory that all appends share. A batch above this limit may wait only in an empty queue.
     private static final long WAITING_BYTES_MAX = 8 << 20;
     /// Searches get at most one fifth of the owner's time.
     private static final int TIME_PARTS = 5;
-    /// A few searches may use the share of this period at once.
+    /// A burst of searches may use up the time budget of this period at once.
     private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();
 
     private final ArrayDeque<AppendPlan.Repeated> waiting = new ArrayDeque<>();
@@ -29,7 +29,7 @@ public final class SearchQueue {
         this.usedUntilNanos = nanoTime.getAsLong();
     }
 
-    /// Searches at once if the share allows it, and otherwise in a later [#tick].
+    /// Searches at once if the time budget allows it, and otherwise in a later [#tick].
     public void add(AppendPlan.Repeated repeated) {
         if (waiting.size() == WAITING_MAX
                 || (!waiting.isEmpty() && waitingBytes + bytes(repeated) > WAITING_BYTES_MAX)) {

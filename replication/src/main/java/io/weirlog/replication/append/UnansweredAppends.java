@@ -54,7 +54,7 @@ public final class UnansweredAppends<M> {
                     : Optional.empty();
         }
 
-        /// The shard has no room for it. Returns false if it was abandoned meanwhile, which answers it.
+        /// Withdraws an append that the shard has no room for. Returns false if it was abandoned, and so answered.
         public boolean withdraw() {
             entries.remove(this);
             return state.compareAndSet(State.QUEUED, State.ANSWERED);

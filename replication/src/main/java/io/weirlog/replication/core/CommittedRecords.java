@@ -57,7 +57,7 @@ final class CommittedRecords {
                                 .isBefore(end));
     }
 
-    /// A follower that has fallen behind its leader's compaction must copy the log again, from a sound leader too.
+    /// A follower that has fallen behind its leader's compaction must start over, even if the leader has lost nothing.
     boolean mayStartOverAt(Offset start, Offset highWatermark) {
         return wasCompacted || mayCutTo(start, highWatermark);
     }

@@ -15,7 +15,7 @@ public sealed interface DeletionDecision {
     /// The offset is beyond the high watermark. Records there may still be truncated, so they cannot be deleted.
     record BeyondHighWatermark(Offset start, Offset highWatermark) implements DeletionDecision {}
 
-    /// A new leader does not know yet how far its predecessor's watermark was.
+    /// The leader is new, and does not know yet how far the previous leader's high watermark had advanced.
     record EndUnknown() implements DeletionDecision {}
 
     /// @param epochStart the first offset of the leader's epoch; all records that earlier leaders acknowledged lie

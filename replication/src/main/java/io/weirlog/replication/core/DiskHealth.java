@@ -2,7 +2,7 @@ package io.weirlog.replication.core;
 
 import java.util.OptionalLong;
 
-/// Decides from the waits for a disk whether it counts as failed for now.
+/// Decides from the latency of a disk's operations whether the disk counts as temporarily failed.
 ///
 /// ```
 /// state       event                                     next
@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 /// The hold time is three timeouts. It doubles, up to 32 times, whenever the disk is late again within ten hold
 /// times, so a disk that stalls repeatedly does not take its replicas in and out of service each time.
 public final class DiskHealth {
-    /// Longer than the pause between two heartbeats, so that the controller hears of every missed deadline.
+    /// The minimum time in `LATE`. It exceeds the heartbeat interval, so the controller hears of every missed deadline.
     private static final long LATE_MILLIS_MIN = 1_000;
 
     private static final int SLOW_SHARE = 8;

@@ -15,13 +15,13 @@ public sealed interface FollowerEffect {
     /// Durably discard the whole log and restart it at `start`; answered by [FollowerEvent.LogCut].
     record StartLogAt(Offset start) implements FollowerEffect {}
 
-    /// Give the empty log these producers, durably; answered by `done`.
+    /// Durably store this producer state in the empty log; answered by `done`.
     record RestoreProducers(List<ProducerTable.Entry> producers, FollowerEvent done) implements FollowerEffect {}
 
-    /// Report that the leader lacks committed records from there on. The follower keeps them and does not follow.
+    /// Report that the leader lacks committed records starting at `from`. The follower keeps them and stops following.
     record ReportLeaderLacks(Offset from) implements FollowerEffect {}
 
-    /// Note, durably, that the log lacks deletes up to there; see [io.weirlog.log.DroppedDeletes].
+    /// Durably record that the log lacks tombstones and markers before `end`; see [io.weirlog.log.DroppedDeletes].
     record NoteDroppedDeletes(Offset end) implements FollowerEffect {}
 
     /// Append; answered by [FollowerEvent.Appended] or [FollowerEvent.BatchesRejected].

@@ -24,7 +24,7 @@ public sealed interface FollowerEvent {
     /// The disk has no room for batches. Until its role ends, the follower only asks for the leader's log start.
     record OutOfRoom() implements FollowerEvent {}
 
-    /// The log was cut or started over, as asked.
+    /// The log was truncated or restarted, as requested.
     record LogCut() implements FollowerEvent {}
 
     /// Batches were appended, as asked.
@@ -33,7 +33,6 @@ public sealed interface FollowerEvent {
     /// The log did not take the batches: they do not continue it, or are damaged. Nothing was appended.
     record BatchesRejected() implements FollowerEvent {}
 
-    /// The log was synced.
     record Synced() implements FollowerEvent {}
 
     /// @param nowMillis monotonic; only differences mean anything

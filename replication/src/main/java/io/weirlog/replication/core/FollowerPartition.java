@@ -138,7 +138,7 @@ public class FollowerPartition {
                 if (committed.assigned(assigned) && state == State.KEEPING) {
                     open(effects);
                 } else if (state == State.FOLLOWING) {
-                    // The leader's start counts again once the archive is switched off, and an idle leader is silent.
+                    // The leader's log start applies again once the archive is off; an idle leader does not resend it.
                     adopt(effects);
                 }
             }
@@ -182,7 +182,7 @@ public class FollowerPartition {
                 leader = progress;
                 adopt(effects);
             }
-            // A role of a later epoch would not have got this message.
+            // Answering is safe: if this replica had begun a later epoch, this role would not have got the probe.
             case LeaderMessage.Probe(var owned, var number)
             when state == State.FOLLOWING ->
                 effects.add(new FollowerEffect.Send(new FollowerMessage.StillFollows(owned, number)));
@@ -221,7 +221,7 @@ public class FollowerPartition {
         leader = accepted.progress();
         copy.accepted(leader.highWatermark());
         if (!hasRoom) {
-            // No acknowledgement: the leader would take this replica into the in-sync set.
+            // Send no acknowledgement, because the leader would add this replica to the in-sync set.
             adopt(effects);
             giveUp(effects);
             return;
@@ -238,7 +238,7 @@ public class FollowerPartition {
         adopt(effects);
     }
 
-    /// The first acknowledgement waits for this, because it can make the replica electable.
+    /// Restores the producer state before the first acknowledgement, which can make the replica electable.
     private void restoreProducers(
             LeaderMessage.Accepted accepted, List<ProducerTable.Entry> producers, List<FollowerEffect> effects) {
         if (log.latestEpoch().isPresent() || !ProducerSnapshot.canBeOf(log.end().value(), producers)) {

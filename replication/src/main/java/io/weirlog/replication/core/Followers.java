@@ -165,8 +165,7 @@ class Followers {
         return true;
     }
 
-    /// Returns the replica's acknowledged end; empty if it has none in this leader epoch and its registered broker
-    /// epoch.
+    /// Returns the replica's acknowledged end; empty if it has none in this leader epoch and registered broker epoch.
     Optional<Offset> acknowledgedEnd(BrokerId replica) {
         var progress = followers.get(replica);
         return progress == null || !isRegisteredLife(replica, progress) ? Optional.empty() : progress.acknowledgedEnd();

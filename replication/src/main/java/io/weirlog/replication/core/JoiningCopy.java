@@ -32,13 +32,14 @@ final class JoiningCopy {
         }
     }
 
-    /// The log may have been cut or have fallen behind since the last session.
+    /// Forgets the last sync, because the log may have been truncated or have fallen behind since the last session.
     void accepted(Offset leaderWatermark) {
         forgetSync();
         appended(leaderWatermark);
     }
 
-    /// A new leader's watermark may be old, so only a record of its epoch shows that all earlier ones are here.
+    /// Notes when the log has caught up. A new leader's watermark may be stale, so only a record of its epoch proves
+    /// that this log has all earlier records.
     void appended(Offset leaderWatermark) {
         if (couldJoin(leaderWatermark)
                 && caughtUpAt.isEmpty()
@@ -47,7 +48,7 @@ final class JoiningCopy {
         }
     }
 
-    /// Notes when the copy became durable, and returns whether that sync has just ceased to count.
+    /// Notes when the copy became durable, and returns whether that sync has just become too old for joining.
     boolean expireSync(long nowMillis) {
         if (syncedAtMillis.isEmpty()) {
             if (caughtUpAt.isPresent() && !log.syncedEnd().isBefore(caughtUpAt.get())) {

@@ -7,7 +7,6 @@ public sealed interface LeaderEvent {
     /// Batches were written to the log.
     record Appended() implements LeaderEvent {}
 
-    /// The log was synced.
     record Synced() implements LeaderEvent {}
 
     /// The log start offset has advanced.

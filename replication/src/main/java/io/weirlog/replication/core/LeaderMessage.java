@@ -13,7 +13,7 @@ public sealed interface LeaderMessage {
 
     /// The follower's log is a prefix of the leader's: batches follow from its end on.
     ///
-    /// @param droppedDeletesEnd see [LogOutline#droppedDeletesEnd]: the follower's log will lack the same
+    /// @param droppedDeletesEnd see [LogOutline#droppedDeletesEnd]; the follower's log will lack those deletes too
     /// @param producers the leader's producer state at the follower's log end, if the follower has no record
     record Accepted(
             StreamSession session,
@@ -27,7 +27,7 @@ public sealed interface LeaderMessage {
     }
 
     /// The follower's log has records that the leader's has not. The leader's last epoch that is not after the
-    /// follower's is `epoch`, and its records end at `end` (KIP-101, KIP-279). The follower cuts and asks again.
+    /// follower's is `epoch`, and its records end at `end` (KIP-101, KIP-279). The follower truncates and reopens.
     record Diverged(StreamSession session, LeaderEpoch epoch, Offset end) implements LeaderMessage {}
 
     /// The leader cannot verify any common prefix of the two logs. The follower discards its log and restarts at
@@ -57,7 +57,7 @@ public sealed interface LeaderMessage {
         NOT_LEADER,
         /// The leader is in a later epoch than the follower thinks.
         STALE_LEADER_EPOCH,
-        /// The leader has not heard of that epoch yet.
+        /// The leader has not learned of the follower's leader epoch yet.
         UNKNOWN_LEADER_EPOCH,
         /// The follower's broker has registered again since (R10).
         STALE_BROKER_EPOCH,

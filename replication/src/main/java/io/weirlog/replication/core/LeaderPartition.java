@@ -283,20 +283,19 @@ public class LeaderPartition {
 
     private void advance(List<LeaderEffect> effects) {
         if (inSync.isBelowMinimum()) {
-            return; // KIP-966: with fewer replicas than promised nothing more is acknowledged.
+            return; // KIP-966: the watermark does not advance below `min.insync.replicas`.
         }
         var candidate = localEnd;
         for (var replica : inSync.maximal()) {
             if (!replica.equals(options.self())) {
                 var end = followers.acknowledgedEnd(replica);
                 if (end.isEmpty()) {
-                    return; // It has acknowledged nothing in this epoch.
+                    return; // This replica has acknowledged nothing in this epoch.
                 }
                 candidate = end.get().isBefore(candidate) ? end.get() : candidate;
             }
         }
-        // A new leader has not heard from every follower, so the minimum may be too low. The watermark must never go
-        // back.
+        // The minimum may be too low until a new leader has heard from every follower. The watermark never goes back.
         if (candidate.isAfter(highWatermark)) {
             highWatermark = candidate;
             Invariant.check(!highWatermark.isAfter(log.end()), "R7: %s is past %s", highWatermark, log.end());

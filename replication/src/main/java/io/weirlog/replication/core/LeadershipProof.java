@@ -21,8 +21,7 @@ import java.util.Set;
 ///         second tick without a proof           round: the controller is asked too
 /// ```
 ///
-/// The controller is asked at once where an in-sync follower cannot be: it does not follow, or is of version 0.1.0,
-/// which does not know the question.
+/// The controller is asked at once if an in-sync follower has no session, or runs version 0.1.0, which lacks probes.
 ///
 /// With fewer replicas in sync than `min.insync.replicas`, replicas outside of the set can be elected (KIP-966):
 /// then only the controller's word counts. An unclean election can choose any replica; like acknowledgements, the
@@ -135,7 +134,7 @@ final class LeadershipProof {
         });
     }
 
-    /// @param leads false: the controller knows another leader, has not answered, or knows another in-sync set
+    /// @param leads false if the controller has another leader or in-sync set, or has not answered
     void controllerAnswered(long number, boolean leads, List<LeaderEffect> effects) {
         if (round != NONE && number == round) {
             controllerAsked = false;

@@ -18,13 +18,14 @@ import java.util.Optional;
 public interface LogOutline {
     Offset start();
 
-    /// The start that a deletion moves: the head's if there is one, even if this log begins after the head's end.
+    /// The start offset that a deletion advances. It is the archive's start if there is an archive, even if this log
+    /// begins after the archive's end.
     default Offset partitionStart() {
         return start();
     }
 
-    /// The start that a leader tells its followers. A tiered log's own start may move back, so a follower would
-    /// delete too much by an outdated one when the archive is switched off.
+    /// The log start that a leader sends to its followers. A tiered log's local start may move back, and an outdated
+    /// value would make a follower delete too much when the archive is switched off.
     default Offset announcedStart() {
         return Collections.min(List.of(start(), partitionStart()));
     }
@@ -50,14 +51,13 @@ public interface LogOutline {
     /// Returns the offset before which compaction has dropped deletes; see [DroppedDeletes].
     Offset droppedDeletesEnd();
 
-    /// Returns the offset where a replica without records begins to copy this log, if the archive has the records
-    /// before.
+    /// Returns the offset at which an empty replica begins to copy this log, if the archive has the earlier records.
     default Optional<Offset> tailStart() {
         return Optional.empty();
     }
 
-    /// The producers for a replica that begins at an offset. Empty if there can be none or the log is unreadable: the
-    /// replica then knows only the producers of the batches that it copies.
+    /// The producer state for a replica that begins at an offset. Empty if there can be none or the log is unreadable:
+    /// the replica then knows only the producers of the batches that it copies.
     default Optional<List<ProducerTable.Entry>> producersAt(Offset offset) {
         return Optional.empty();
     }
@@ -133,7 +133,7 @@ public interface LogOutline {
                             ? Optional.empty()
                             : Optional.of(StartingProducers.of(log, offset));
                 } catch (IOException e) {
-                    // The log has reported the damage. A damaged leader needs a second replica more than ever.
+                    // The log has reported the damage. Accept the follower anyway: a damaged leader needs a replica.
                     return Optional.empty();
                 }
             }

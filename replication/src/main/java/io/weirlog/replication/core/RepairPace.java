@@ -20,7 +20,7 @@ public final class RepairPace {
     /// @param hasRepaired whether it has replaced a segment
     public record Round(boolean isSound, boolean hasRepaired, long verifiedBytes, long fetchedBytes) {}
 
-    /// The number of rounds that have left damage, since the log was last sound.
+    /// Returns the number of repair rounds that have left damage since the log was last intact.
     public int attempt() {
         return attempt;
     }
@@ -29,12 +29,13 @@ public final class RepairPace {
         return nowMillis >= pausesUntilMillis;
     }
 
-    /// A mark may come from a read error that has passed. It is trusted for no longer than the damage has lasted.
+    /// Whether to verify known damage again, because it may have been a transient read error. The last result is
+    /// trusted for no longer than the damage has lasted.
     public boolean verifiesMarks(long nowMillis) {
         return nowMillis >= trustsMarksUntilMillis;
     }
 
-    /// Lets the next round begin at once, and verify all marks.
+    /// Lets the next round begin at once, and makes it verify all known damage again.
     public void hurry() {
         pausesUntilMillis = Long.MIN_VALUE;
         trustsMarksUntilMillis = Long.MIN_VALUE;

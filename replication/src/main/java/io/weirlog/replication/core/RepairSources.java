@@ -19,14 +19,14 @@ public final class RepairSources {
 
     private long lackingEnd = Long.MAX_VALUE;
 
-    /// Each attempt begins with another of the other replicas. In a compacted log the first one decides how much is
-    /// needed, and may not have all of it.
+    /// Rotates the replicas, so that each attempt asks a different one first. In a compacted log the first supplier
+    /// determines how many batches are needed, and may not have them all.
     public RepairSources(List<BrokerId> replicas, int attempt) {
         this.replicas = new ArrayList<>(replicas);
         Collections.rotate(this.replicas, -attempt);
     }
 
-    /// Empty if none is left that may have the wanted offset.
+    /// Returns the replica to ask next; empty if none is left that may have the wanted offset.
     public Optional<BrokerId> next() {
         return replicas.stream().filter(replica -> !lacking.contains(replica)).findFirst();
     }
@@ -53,7 +53,7 @@ public final class RepairSources {
         lackingEnd = Math.min(lackingEnd, end);
     }
 
-    /// Returns the front of the wanted range that no replica has, and moves on to the offset behind it.
+    /// Returns the prefix of the wanted range that no replica has, and continues with the offset after it.
     public OffsetRange giveUp(OffsetRange wanted) {
         var from = wanted.from().value();
         var lost = OffsetRange.of(

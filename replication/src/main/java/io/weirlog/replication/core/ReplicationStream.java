@@ -37,7 +37,7 @@ import java.util.Set;
 public final class ReplicationStream {
     /// @param windowBytes the maximum bytes in flight; a larger batch is sent alone
     /// @param shareBytes how much a partition sends at a turn; a batch that is larger goes as a whole
-    /// @param throttles whether partitions whose replica is only being added wait for [Event.Allowed]
+    /// @param throttles whether partitions whose replica a reassignment is adding wait for [Event.Allowed]
     public record Limits(long windowBytes, int shareBytes, boolean throttles) {
 
         public Limits {
@@ -99,7 +99,7 @@ public final class ReplicationStream {
     private final Limits limits;
     private final Map<TopicPartition, Lane> lanes = new LinkedHashMap<>();
     private final ArrayDeque<TopicPartition> queue = new ArrayDeque<>();
-    /// The partitions whose replica is only being added. They are throttled while the rate is limited.
+    /// The partitions whose replica a reassignment is adding. They are throttled while the rate is limited.
     private final Set<TopicPartition> adding = new LinkedHashSet<>();
     private final Set<TopicPartition> throttled = new HashSet<>();
     private final ArrayDeque<TopicPartition> throttledQueue = new ArrayDeque<>();

@@ -1,6 +1,6 @@
 package io.weirlog.replication.core;
 
-/// The time by which a leader measures the lag of its followers: that of its ticks, without its own stalls.
+/// The clock by which a leader measures its followers' lag: the time of its ticks, minus the leader's own stalls.
 ///
 /// A leader that waits for its disk, or whose process is paused, offers no records and reads no acknowledgements. If
 /// that time counted, it would remove sound followers and remain as the only complete replica, on the doubtful disk.

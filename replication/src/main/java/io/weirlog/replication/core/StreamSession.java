@@ -14,7 +14,7 @@ public record StreamSession(long value) {
         Invariant.check(value >= 0, "negative session %s", value);
     }
 
-    /// The number before the first that a replica may use.
+    /// Returns the session that precedes the first one that a new replica may use.
     ///
     /// @param taken the number of replicas that this broker incarnation has hosted before this one
     public static StreamSession afterReplicas(int taken) {

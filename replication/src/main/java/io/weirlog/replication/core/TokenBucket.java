@@ -12,7 +12,7 @@ public final class TokenBucket {
     private final long perSecond;
     private final long nanosMax;
     private long nowNanos;
-    /// The time that has not been turned into tokens yet: so that nothing is lost by rounding.
+    /// The time that has not been turned into tokens yet. It is carried over, so that rounding loses nothing.
     private long unusedNanos;
 
     /// @param keptMillis the bound, as the time in which that many tokens accrue

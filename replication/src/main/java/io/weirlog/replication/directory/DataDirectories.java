@@ -83,7 +83,8 @@ public final class DataDirectories {
         return result;
     }
 
-    /// See [DirectorySwitch]. A folder that is offline or absent may have the copy, with later records.
+    /// Finishes or undoes an interrupted [DirectorySwitch]. It is not undone while an offline or absent folder may have
+    /// the copy, which may hold later records.
     private void finishSwitch(Path folder, String name) {
         var interrupted = new DirectorySwitch(storage, folder, name);
         var copy = places.get(name);
@@ -144,7 +145,7 @@ public final class DataDirectories {
                 .toList();
     }
 
-    /// All folders, with the reason of those that are offline.
+    /// Returns all folders, each with the reason why it is offline, if it is.
     public synchronized Map<Path, Optional<String>> states() {
         return new LinkedHashMap<>(folders);
     }
@@ -299,7 +300,7 @@ public final class DataDirectories {
         return strays;
     }
 
-    /// The logs of an offline folder keep their names: its journal or a recovery may still need them.
+    /// Omits the logs of an offline folder, because its journal or a recovery may still need them under their names.
     private synchronized List<Path> unexpected(Set<String> expected) {
         return partitions().stream()
                 .filter(directory -> !expected.contains(nameOf(directory)))
@@ -324,7 +325,7 @@ public final class DataDirectories {
         return StrayDirectories.quarantine(storage, StorageFailures.folderOf(directory), nameOf(directory));
     }
 
-    /// Waits for the disk.
+    /// Measures the size of the folder's stray directories. It waits for the disk.
     public void measureStrays(Path folder) {
         strayBytes.put(folder, StrayDirectories.sizeBytes(storage, folder));
     }

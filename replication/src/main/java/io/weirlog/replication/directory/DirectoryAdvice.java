@@ -1,6 +1,6 @@
 package io.weirlog.replication.directory;
 
-/// A data directory keeps replicas offline although no disk has failed, and the broker knows the remedy.
+/// The cause and the remedy for a data directory that keeps replicas offline although no disk has failed.
 ///
 /// @param cause a clause without a full stop
 /// @param remedy whole sentences

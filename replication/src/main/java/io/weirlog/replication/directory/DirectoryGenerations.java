@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryGenerations {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryGenerations.class);
 
-    /// The witness: the cluster's metadata.
+    /// The cluster's metadata, which record each generation outside its directory.
     public interface Registry {
         /// Returns the directory's recorded generation, 0 if it has none; empty if the cluster records none yet.
         OptionalLong recorded(Path folder);
@@ -37,15 +37,15 @@ public final class DirectoryGenerations {
     private final Storage storage;
     private final BiConsumer<Path, IOException> failed;
     private final Map<Path, Directory> folders = new LinkedHashMap<>();
-    /// Null until the broker is registered. Otherwise an older copy could climb to the recorded generation by starts
-    /// that end before their registration.
+    /// Null until the broker is registered, so that no generation rises earlier. Otherwise starts that fail before
+    /// their registration could raise an outdated copy to the recorded generation.
     private volatile @Nullable Registry registry;
 
     /// One data directory. Its lock is held while its disk works, so only its own checkpoints wait for it.
     private final class Directory {
         private final Path path;
         private final long found;
-        /// The numbers in the names of its files, ascending. A copy that was laid over the directory leaves several.
+        /// The generations in its file names, ascending. A backup that was restored over the directory leaves several.
         private final List<Long> files;
         /// The last generation that this run of the broker has made durable.
         private long durable;
@@ -124,8 +124,8 @@ public final class DirectoryGenerations {
         return found;
     }
 
-    /// Raises all generations, so that a copy from before this start is older. To be called once the broker is
-    /// registered and before it serves. Waits for the disks.
+    /// Raises all generations, so that a copy from before this start is recognised as outdated. Call it once the broker
+    /// is registered and before it serves. Waits for the disks.
     public void begin(Registry witness) {
         registry = witness;
         for (var folder : folders.values()) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /// The entries of a data directory, sorted by kind.
 ///
 /// @param inUse names of partitions' directories
-/// @param deleted names of directories whose deletion the end of the node has interrupted
+/// @param deleted names of directories whose deletion was interrupted when the node stopped
 /// @param foreign names of entries that Weirlog does not recognise
 /// @param moved names of partitions whose [DirectorySwitch] was interrupted
 public record DirectoryListing(List<String> inUse, List<String> deleted, List<String> foreign, List<String> moved) {

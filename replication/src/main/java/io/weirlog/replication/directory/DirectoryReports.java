@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. No method waits for a disk or for the controller.
 public final class DirectoryReports {
-    /// A log that has just opened is in service within these ticks, as a rule.
+    /// Offline replicas are rechecked at each of this many ticks. A newly opened log is usually in service by then.
     private static final int EAGER_TICKS = 4;
-    /// A replica may stay offline for days, and each search visits all replicas.
+    /// The interval of later rechecks. A replica may stay offline for days, and each check visits all replicas.
     private static final int OFFLINE_SEARCH_TICKS = 60;
 
     /// The cluster's metadata.
     public interface Registry {
-        /// Returns the newest record that this node has; empty if nothing is to be recorded.
+        /// Returns the recorded directories from this node's newest metadata; empty if none are to be recorded.
         Optional<Recorded> recorded();
 
         /// Proposes the first of these changes, as many as fit into a command. They count only if the record still has
@@ -34,7 +34,7 @@ public final class DirectoryReports {
 
     public record Recorded(long version, Function<TopicPartition, Optional<Path>> folderOf) {}
 
-    /// @param doubtfulBefore an earlier report may still name its directory while the version is lower
+    /// @param doubtfulBefore below this version, a report in flight may still record the replica's old directory
     private record Leaving(TopicPartition id, long doubtfulBefore) {}
 
     private final Supplier<Map<TopicPartition, Optional<Path>>> openLogs;
@@ -58,7 +58,7 @@ public final class DirectoryReports {
         registry = metadata;
     }
 
-    /// Must be called when a log has opened, or the record may have changed unseen.
+    /// Must be called when a log has opened, or when the directories in the metadata may have changed unnoticed.
     public void recheck() {
         isDue = true;
     }
@@ -108,7 +108,7 @@ public final class DirectoryReports {
             return;
         }
         var changes = changes(known.get(), arrived);
-        // An empty report voids a delayed one, which may have become wrong.
+        // Even an empty report raises the version, which invalidates a delayed report that may be wrong by now.
         if (!changes.isEmpty() || known.get().version() < settledVersion) {
             isDue = true;
             settledVersion = known.get().version() + 1;

@@ -40,7 +40,7 @@ public final class DirectorySwitch {
         this.name = name;
     }
 
-    /// @throws IOException if the original stays in use, unless it is [Undecided]
+    /// @throws IOException if the switch fails. The original then stays in use, unless the exception is [Undecided]
     public void commit(Path copy) throws IOException {
         var target = StorageFailures.folderOf(copy);
         storage.syncDirectory(target);
@@ -67,7 +67,7 @@ public final class DirectorySwitch {
         tidy(storage, folder);
     }
 
-    /// Makes the original unusable, once the copy has the name durably.
+    /// Renames the original for deletion. Call it once the copy durably has the partition's name.
     ///
     /// @return the directory that is left to delete
     Path discardOriginal() throws IOException {

@@ -20,7 +20,7 @@ public interface DiskSpace {
 
     /// Returns whether a follower has room to append its leader's batches.
     ///
-    /// @param directory the partition's
+    /// @param directory the partition's directory
     boolean mayFollow(Path directory);
 
     /// Whether [#mayFollow] would still hold after this many more bytes are written.

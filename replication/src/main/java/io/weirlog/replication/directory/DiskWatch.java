@@ -4,7 +4,7 @@ import io.weirlog.replication.core.DiskHealth;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Knows the operations in flight on one disk, and how long the oldest has been waiting.
+/// Tracks the operations in flight on one disk, and how long the oldest has been waiting.
 ///
 /// Its time is the sum of the pauses between calls of [#look], each counted with at most two ticks. So a process that
 /// is stopped or starved does not take its own delay for that of the disk.
@@ -18,7 +18,7 @@ public final class DiskWatch {
     private volatile long runningMillis;
     private volatile DiskHealth.Result verdict = DiskHealth.Result.PROMPT;
 
-    /// A call that waits for the disk until it is closed.
+    /// A disk operation in flight. It is timed until it is closed.
     public final class Operation implements AutoCloseable {
         private final long countsFromMillis;
 

@@ -32,7 +32,7 @@ public final class HistoryMarks {
 
     private final class Directory {
         private final Path path;
-        /// A copy that was laid over the directory leaves several marks.
+        /// The marks on disk. A backup that was restored over the directory leaves several.
         private final List<String> marks;
         private final AtomicBoolean isScheduled = new AtomicBoolean();
         private volatile DelayedTasks timer = DelayedTasks.AT_ONCE;
@@ -137,8 +137,8 @@ public final class HistoryMarks {
         Objects.requireNonNull(folders.get(path)).store();
     }
 
-    /// Lists the strays that go with their topic. Those from before the directory's first mark stay, because earlier
-    /// versions have promised that. Waits for the disk.
+    /// Lists the stray directories that may be deleted with their topic. Those from before the data directory's first
+    /// mark stay, because earlier versions promised never to delete them. Waits for the disk.
     public List<Path> deletableStrays(Path path) {
         return Objects.requireNonNull(folders.get(path)).isMarked()
                 ? StrayDirectories.deletableIn(storage, path)

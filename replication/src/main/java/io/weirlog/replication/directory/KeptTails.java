@@ -22,15 +22,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps copies of the records that replicas had to cut although they may have been acknowledged (R13). Only an
+/// Keeps copies of the records that replicas had to truncate although they may have been acknowledged (R13). Only an
 /// operator deletes them, by hand or with their topic.
 ///
 /// ```
 /// cut.stray/<risk>_<topic id>_<last epoch>_<first offset>_<end offset>/orders-3/
 /// ```
 ///
-/// Every version leaves a `*.stray` directory alone. The name identifies the records, so a repeated cut makes no second
-/// copy. An unfinished copy has the name of a deleted log, which the next start removes.
+/// Every version leaves a `*.stray` directory alone. The name identifies the records, so a repeated truncation makes no
+/// second copy. An unfinished copy has the name of a deleted log, which the next start removes.
 public final class KeptTails {
     public static final String FOLDER = "cut.stray";
 
@@ -41,7 +41,7 @@ public final class KeptTails {
     public enum Risk {
         /// There is evidence that the leader lacks acknowledged records.
         LOST,
-        /// The replica cannot rule that out.
+        /// The replica cannot rule out that the leader lacks acknowledged records.
         UNSURE
     }
 
@@ -65,7 +65,7 @@ public final class KeptTails {
         keep(topicId, new Source(log.directory(), log.latestEpoch(), log.logEndOffset(), log::copyTail), from, risk);
     }
 
-    /// Does the same for a log that cannot be opened.
+    /// Durably copies the records from an offset on, from a log that cannot be opened.
     public void keep(TopicId topicId, DamagedLog log, Offset from, Risk risk) throws IOException {
         keep(topicId, new Source(log.repair().directory(), log.latestEpoch(), log.end(), log::copyTail), from, risk);
     }
@@ -83,7 +83,7 @@ public final class KeptTails {
         for (var directory : List.of(parent, root.resolve(FOLDER), root)) {
             storage.syncDirectory(directory);
         }
-        // Health must not call the cluster sound between the cut and the next scan.
+        // List the copy at once, or the cluster would be reported as healthy until the next scan.
         found.merge(
                 root,
                 List.of(new Tail(target, risk, topicId, from.value(), end.value())),
@@ -134,7 +134,7 @@ public final class KeptTails {
 
     /// Lists the copies of a data directory for [#all]. It waits for the disk.
     public void scan(Path root) {
-        // This map holds no lock, and lists again if a copy was added meanwhile.
+        // This map's `compute` holds no lock during the listing, and repeats it if a copy was added meanwhile.
         found.compute(root, (_, _) -> in(storage, root));
     }
 

@@ -35,7 +35,7 @@ public final class StoredLogs {
     }
 
     /// Lists the logs that name their topic id, in the order of their paths. A recovery must not overlook a log. So an
-    /// unreadable one takes its data directory offline, whose mark then makes a later start report it.
+    /// unreadable one takes its data directory offline, whose history mark then makes a later start report the log.
     ///
     /// @throws IOException if that directory is the last one, or the error does not concern its disk
     public List<Log> all() throws IOException {
@@ -78,7 +78,7 @@ public final class StoredLogs {
         return Optional.of(new Log(directory, name.group(1), id, PartitionIdentity.lastEpochIn(storage, directory)));
     }
 
-    /// Gives a log the directory name of another topic name, before any log is opened.
+    /// Renames a log's directory to match another topic name. Call it before any log is opened.
     public void rename(Log log, String topic) throws IOException {
         var target = log.directory().resolveSibling(new PartitionIdentity(topic, log.id()).directoryName());
         if (storage.exists(target)) {

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 final class StrayDirectories {
     private static final int STRAYS_OF_A_NAME_MAX = 1000;
     private static final Pattern STRAY = Pattern.compile(".*\\.stray[0-9]*");
-    /// An empty file of this name lets a stray outlive its topic.
+    /// An empty file of this name keeps a stray directory from being deleted with its topic.
     private static final String KEEP = "keep";
 
     private StrayDirectories() {}
 
-    /// Renames `orders-3` to `orders-3.stray`, or to `orders-3.stray1` and so on if that is taken. Of a topic's
-    /// name that is too long for that the end is left out: `very-long~-3.stray`.
+    /// Renames `orders-3` to `orders-3.stray`, or to `orders-3.stray1` and so on if that is taken. A topic name that
+    /// leaves no room for the suffix is shortened: `very-long~-3.stray`.
     static Path quarantine(Storage storage, Path root, String name) throws IOException {
         for (var attempt = 0; attempt < STRAYS_OF_A_NAME_MAX; attempt++) {
             var suffix = ".stray" + (attempt == 0 ? "" : attempt);
@@ -50,7 +50,7 @@ final class StrayDirectories {
     static List<Path> deletableIn(Storage storage, Path root) {
         return in(storage, root)
                 .filter(stray -> {
-                    var names = KeptTails.names(storage, stray); // An unreadable stray has none.
+                    var names = KeptTails.names(storage, stray); // Empty if the directory is unreadable.
                     return !names.isEmpty() && !names.contains(KEEP);
                 })
                 .toList();

@@ -52,7 +52,7 @@ public final class UncertainLogs {
         return List.copyOf(copies.getOrDefault(name, List.of()));
     }
 
-    /// Returns whether the directory was a further copy.
+    /// Forgets a duplicate directory of a log. Returns false if the directory was not a duplicate.
     synchronized boolean dropCopy(String name, Path directory) {
         var known = copies.get(name);
         if (known == null || !known.remove(directory)) {
@@ -77,7 +77,7 @@ public final class UncertainLogs {
                 : Optional.empty();
     }
 
-    /// The replica has a log again, or has left this broker.
+    /// Clears the doubt about a log, because the replica has a log again or has left this broker.
     public synchronized void settle(String name) {
         missing.remove(name);
         doubled.remove(name);

@@ -15,7 +15,6 @@ import java.util.Optional;
 public final class WatchedSyncs extends ForwardingStorage {
     private final FailedSyncs failures;
 
-    /// Any sync operation.
     @FunctionalInterface
     private interface Sync {
         void run() throws IOException;

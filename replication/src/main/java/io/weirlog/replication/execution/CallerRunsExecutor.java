@@ -101,8 +101,7 @@ public final class CallerRunsExecutor {
         return own != null && own.working && own.tasks.add(task);
     }
 
-    /// As [#take], but does not queue the same task twice in a row. For tasks that process all pending work when they
-    /// run.
+    /// As [#take], but does not queue the same task twice in a row. Use it for tasks that process all pending work.
     static boolean takeOnce(Task task) {
         var own = OF_THREAD.get();
         return own != null && own.working && (task.equals(own.tasks.peekLast()) || own.tasks.add(task));

@@ -50,10 +50,10 @@ public interface Execution {
 
         boolean isEmpty();
 
-        /// Whether a turn is needed after [#TICK_MILLIS] even if nothing comes.
+        /// Whether a turn is needed after [#TICK_MILLIS] even if no work arrives.
         boolean hasDeadlines();
 
-        /// A turn ended by an error; there are no more turns.
+        /// Reports that a turn has failed with an error. No more turns follow.
         void died(Throwable cause);
 
         long TICK_MILLIS = 50;
@@ -63,13 +63,13 @@ public interface Execution {
         /// Signals that work has arrived. Any thread may call it, and it is cheap while the owner is busy.
         void wake();
 
-        /// As [#wake], for long work: the calling thread does not take the turn for it.
+        /// As [#wake], but the turn never runs on the calling thread. Use it for long work.
         void wakeOwnThread();
 
-        /// Waits for a task that was handed to this owner. Not for the owner itself.
+        /// Waits for a task that was handed to this owner. The owner itself must not call it.
         void await(CompletableFuture<?> task) throws InterruptedException, ExecutionException;
 
-        /// Ends once nothing is left to do, and waits for that.
+        /// Lets the owner finish its queued work, and waits for it to end.
         void close();
     }
 
@@ -81,7 +81,7 @@ public interface Execution {
         /// Takes no more tasks.
         void shutdown();
 
-        /// Waits for the tasks it has taken; false if `millisMax` was not enough.
+        /// Waits for the accepted tasks to finish. Returns false after `millisMax`.
         boolean awaitEnd(long millisMax) throws InterruptedException;
     }
 

@@ -36,7 +36,7 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
     /// Whether the dedicated thread's last attempt ran a turn.
     private boolean tookTurn;
 
-    /// @param handsOver whether others may take turns
+    /// @param handsOver whether threads that submit work may run turns themselves
     ShardThread(int number, Execution.Turns turns, boolean handsOver) {
         this.turns = turns;
         this.handsOver = handsOver;
@@ -57,8 +57,7 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
 
     @Override
     public void elsewhere() {
-        // The queues' own index updates are full fences, so either this sees `parked` or the thread sees the
-        // element.
+        // The queues' index updates are full fences, so either this sees `parked` or the thread sees the element.
         if (parked) {
             LockSupport.unpark(thread);
         }
@@ -68,7 +67,7 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
     public void here() {
         for (int i = 0; i < TURNS_HERE_MAX && !turns.isEmpty(); i++) {
             if (!turn()) {
-                return; // Whoever has the token looks once more.
+                return; // The thread that holds the token checks for new work after releasing it.
             }
         }
         if (!turns.isEmpty() || (hasDeadlines && !ticking)) {
@@ -114,7 +113,7 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
         try {
             CallerRunsExecutor.within(() -> tookTurn = turn());
         } catch (RuntimeException | Error e) {
-            // The turn itself throws nothing, and its partitions still need this thread.
+            // Only a deferred task can throw here. Keep running, because the partitions still need this thread.
             LOG.error(
                     "a task that followed a turn of {} failed",
                     Thread.currentThread().getName(),

@@ -54,8 +54,8 @@ public final class FollowerStream {
     private final Map<TopicPartition, Offset> backlogEnds = new HashMap<>();
 
     private final ReadBackoff backoff = new ReadBackoff();
-    /// The follower may have rejected damaged batches of these, and its `Close` names no reason. So the next read is
-    /// validated.
+    /// The partitions whose session the follower has closed. Their next read is validated, because the follower may
+    /// have rejected damaged batches, and `Close` names no reason.
     private final Set<TopicPartition> closedSessions = ConcurrentHashMap.newKeySet();
 
     /// The number of session starts queued in the outbox. They may read far back in their logs.
@@ -80,16 +80,16 @@ public final class FollowerStream {
         /// Delivers a follower's message to its partition. Returns false if this broker does not have the partition.
         boolean said(FollowerStream stream, TopicPartition partition, FollowerMessage message);
 
-        /// The follower's broker is gone from this stream: its partitions are not followed over it any more.
+        /// Reports that the stream has ended, so that the follower no longer follows any partition over it.
         void gone(FollowerStream stream);
 
-        /// The follower's broker broke the rules of the stream, which is closed for it.
+        /// Reports that the stream is closed because the follower's broker has violated the protocol.
         void violated(FollowerStream stream);
 
         /// Reads whole batches for a follower, up to the log's end; empty if this broker does not lead the partition or
         /// its log no longer has the offset.
         ///
-        /// @param fresh a part of the log that need not be read
+        /// @param fresh a copy of the latest batches, which may save the read from the log
         Optional<Read> read(TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh)
                 throws IOException;
 
@@ -209,7 +209,7 @@ public final class FollowerStream {
         }
     }
 
-    /// @param throttled whether the follower's replica is only being added
+    /// @param throttled whether a reassignment is adding the follower's replica, which is not in sync yet
     public void startSending(
             TopicPartition partition, StreamSession session, Offset from, Offset end, boolean throttled) {
         starting.incrementAndGet();
@@ -258,7 +258,7 @@ public final class FollowerStream {
         return outbox.size() > 0;
     }
 
-    /// Begins to watch whether anything goes out.
+    /// Starts the period that [#isQuiet] reports on.
     void watch() {
         quiet = true;
     }
@@ -341,7 +341,7 @@ public final class FollowerStream {
         }
     }
 
-    /// A slice keeps its segment's file open. Closing one that the transport has closed does no harm.
+    /// Closes the unsent slices, which keep their segment files open. Closing a slice twice is harmless.
     private void dropUnsent() {
         for (var message : batch) {
             if (message instanceof ToFollower.Log log) {
@@ -385,7 +385,7 @@ public final class FollowerStream {
         try {
             found = read(send);
         } catch (LogClosedException e) {
-            found = Optional.empty(); // The partition was let go meanwhile: the others on this stream go on.
+            found = Optional.empty(); // The partition was released meanwhile. The stream's other partitions continue.
         } catch (IOException e) {
             if (backoff.failed(send.partition(), refusal(send))) {
                 LOG.error("{} cannot be read for follower {}; retries are not logged", send.partition(), follower, e);
@@ -394,7 +394,7 @@ public final class FollowerStream {
         }
         if (found.isEmpty() || found.get().slice().isEmpty()) {
             found.ifPresent(read -> read.slice().close());
-            // The follower asks again, and is then told where to begin.
+            // After this refusal the follower opens a new session, and learns where to begin.
             say(send.partition(), refusal(send));
             return nothingSent(send);
         }

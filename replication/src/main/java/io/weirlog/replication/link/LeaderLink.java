@@ -51,7 +51,7 @@ public final class LeaderLink {
     private final Timing timing;
     private final Outbox<Step> outbox;
     private final Supplier<RandomGenerator> random;
-    /// Changed in the outbox only; looked into by the transport's threads too.
+    /// Only the outbox changes this map, but the transport's threads also read it.
     private final Map<TopicPartition, User> users = new ConcurrentHashMap<>();
 
     private @Nullable Connection connection;
@@ -64,7 +64,7 @@ public final class LeaderLink {
 
         void disconnected();
 
-        /// @param done to be run once the message is dealt with: gives its memory and its credit back
+        /// @param done must be run once the message is processed; it releases the memory and returns the credit
         void received(FromLeader message, Runnable done);
     }
 
@@ -87,7 +87,7 @@ public final class LeaderLink {
     private final class Connection implements ReplicaTransport.Listener {
         private @Nullable Outbound<ToLeader> outbound;
         private volatile boolean heard;
-        /// Credit counts for the stream that the bytes came on, and for no other.
+        /// The credit not yet returned. It is valid only on the stream on which the bytes arrived.
         private final AtomicLong owedBytes = new AtomicLong();
 
         /// The total bytes of batches received, and the bytes that their partitions have processed.
@@ -214,7 +214,7 @@ public final class LeaderLink {
         flush(batch);
     }
 
-    /// @param bytesMin less is kept for another time
+    /// @param bytesMin the least credit to return; a smaller amount is kept for later
     private void giveBack(List<ToLeader> batch, long bytesMin) {
         var open = connection;
         if (open != null && open.owedBytes.get() >= bytesMin) {
@@ -261,7 +261,7 @@ public final class LeaderLink {
 
     private void lost(Connection ended, String why) {
         if (!ended.equals(connection)) {
-            return; // Given up before.
+            return; // This stream was already abandoned.
         }
         LOG.info("the stream to leader broker {} ended: {}", leader, why);
         connection = null;

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /// number is limited by the rate at which its messages are read.
 final class Outbox<M> {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
-    /// The quick executor may borrow a shard's thread. Its partitions wait meanwhile, and other shards could
-    /// keep the run going for ever.
+    /// The most rounds of one run on the quick executor, which may borrow a shard's thread. That shard's partitions
+    /// wait meanwhile, and messages from other shards could keep the run going for ever.
     private static final int QUICK_ROUNDS_MAX = 8;
 
     private final Executor quick;
@@ -67,7 +67,6 @@ final class Outbox<M> {
         put(key, message, merge, false);
     }
 
-    /// How many messages wait.
     int size() {
         lock.lock();
         try {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Delays the refusals of partitions whose logs cannot be read for one follower. A follower asks again soon after each
 /// refusal, so the delay is its backoff, whatever its version. Pure.
 final class ReadBackoff {
-    /// About half a minute. A partition is forgotten if it has not failed again for as long after its refusal.
+    /// The longest delay, about 30 s. A partition's backoff resets after this long without a failure since its refusal.
     private static final int DELAY_TICKS_MAX = 64;
 
     private final Map<TopicPartition, Failure> failures = new LinkedHashMap<>();

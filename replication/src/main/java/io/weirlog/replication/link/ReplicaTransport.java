@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Carries streams to other brokers.
 public interface ReplicaTransport {
-    /// No other broker can be reached.
+    /// A transport that reaches no other broker.
     ReplicaTransport NONE = (leader, listener) -> {
         listener.ended("this broker has no transport to other brokers");
         return new Outbound<>() {
@@ -37,8 +37,7 @@ public interface ReplicaTransport {
     /// Opens a stream to a leader's broker without blocking. If the connection fails, the listener sees the stream end.
     Outbound<ToLeader> connect(BrokerId leader, Listener listener);
 
-    /// Asks another replica for batches that this broker's copy has lost; see
-    /// `ReplicaRepairs.readForRepair`.
+    /// Asks another replica for batches that this broker's copy has lost; see `ReplicaRepairs.readForRepair`.
     ///
     /// @return always completes normally, within the transport's deadline, on any thread
     default CompletableFuture<RepairAnswer> fetch(BrokerId replica, TopicPartition id, RepairRequest request) {

@@ -35,12 +35,12 @@ final class AppendTurn {
         }
     }
 
-    /// Refuses new appends, as during a change of the leader, or takes them again.
+    /// Starts or stops refusing new appends, in the same way as during a leader change.
     void pause(boolean refuses) {
         paused = refuses;
     }
 
-    /// Writes all that the turn collected, at once.
+    /// Writes all appends that were collected in this turn together.
     void end() {
         var commands = List.copyOf(collected);
         collected.clear();

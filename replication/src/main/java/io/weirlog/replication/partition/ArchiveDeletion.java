@@ -7,8 +7,8 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import java.util.concurrent.CompletableFuture;
 
-/// A request to delete records of a tiered partition. The head's start moves first, and the replicas follow it (A2).
-/// The answer waits until this broker has the new head, so that the client does not read the records again.
+/// A request to delete records of a tiered partition. The archive's start offset moves first, and replicas follow (A2).
+/// The answer waits until this broker has the new archive head, so that the client cannot read the records again.
 ///
 /// @param epoch the leader epoch in which this broker proposed it
 record ArchiveDeletion(LeaderEpoch epoch, Offset start, CompletableFuture<DeletionResult> result) {

@@ -7,10 +7,10 @@ import io.weirlog.log.OffsetRange;
 /// Confirms that the store has archived records before a replica deletes its copy of them (A9).
 @FunctionalInterface
 public interface ArchiveGuard {
-    /// The guard for a broker that cannot ask the store.
+    /// The guard of a broker without access to the object store. It confirms nothing.
     ArchiveGuard NO_STORE = (_, wanted, _) -> wanted.from();
 
-    /// Returns how far the offsets are confirmed, and has the rest checked. It does not block.
+    /// Returns the end of the confirmed offsets in `wanted`, and starts a check of the rest. It does not block.
     ///
     /// @param confirmed runs on any thread when more is confirmed, unless a later call has replaced it
     Offset confirmedEnd(TopicPartition id, OffsetRange wanted, Runnable confirmed);

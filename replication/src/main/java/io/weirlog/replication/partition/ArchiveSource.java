@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /// Supplies a repair with the archived batches that no replica has any more.
 record ArchiveSource(ArchivedLog log, OffsetRange offsets) {
-    /// Empty also for a formerly compacted log, because the archive does not say which deletes it lacks.
+    /// Returns empty without an archive, or if the log was ever compacted: the archive does not record dropped deletes.
     static Optional<ArchiveSource> of(PartitionAssignment assignment, HostServices services) {
         return assignment
                 .archive()

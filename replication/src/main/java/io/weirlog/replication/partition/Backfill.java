@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /// Downloads the archived records that a replica lacks and its local retention keeps, one [segment][LogBackfill] at a
 /// time and the newest first. Only an in-sync replica does so, because its log is known to continue the archive.
 ///
-/// [#progress] is for any thread, the rest is for the owner's.
+/// Any thread may call [#progress]. Only the owner thread may call the other methods.
 public final class Backfill {
-    /// Downloads share the cache and the store's connections with readers.
+    /// The most parallel downloads per data directory. They share the cache and the store's connections with readers.
     public static final int PER_DIRECTORY_MAX = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
@@ -127,7 +127,7 @@ public final class Backfill {
             }
         }
 
-        /// Each step takes the newest head, because a sweep deletes former manifests.
+        /// Uses the newest archive head at each step, because the archive's cleanup deletes older manifests.
         private ArchivedLog archive() throws IOException {
             var assignment = host.assignment();
             var head = assignment
@@ -178,7 +178,7 @@ public final class Backfill {
         private void succeeded() {
             failures = 0;
             failure = Optional.empty();
-            // A repair needs the log's temporary names too, and gets them until the next tick.
+            // If the log is damaged, wait for the next tick, because its repair needs the same temporary file names.
             if (target.repair().damaged().isEmpty()) {
                 tick();
             }

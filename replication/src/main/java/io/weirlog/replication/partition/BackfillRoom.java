@@ -9,8 +9,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Keeps downloads from the archive out of the room that writers need. Downloads begin unasked, also after an upgrade,
-/// and an archive may be far larger than the disks. Thread-safe.
+/// Keeps downloads from the archive from using the disk space that producers need. Downloads start automatically, even
+/// after an upgrade, and an archive may be far larger than the disks. Thread-safe.
 public final class BackfillRoom {
     /// Downloads must leave one byte free for this many bytes that logs and downloads use.
     private static final int USED_PER_FREE_BYTE = 4;

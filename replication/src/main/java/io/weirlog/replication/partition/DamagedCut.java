@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prepares the cut of a closed log at damage that no replica can repair. The batches behind the damage may be sound
+/// Prepares to truncate a closed log at damage that no replica can repair. The batches after the damage may be valid
 /// and acknowledged, so they are copied aside first (R13).
 record DamagedCut(PartitionContext host, HostServices services, DamagedLog log, Offset from) {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedCut.class);
 
-    /// Returns the offset at which the log is cut like a torn write, which can look like a wrong bit.
+    /// Returns the offset at which to truncate damage that may be a torn write, which can look like a flipped bit.
     ///
     /// A power failure leaves no complete replica, and the election then waits for this log. A complete replica may
     /// not have lost its power, so it gives up only damage that no committed batch follows.
@@ -36,7 +36,7 @@ record DamagedCut(PartitionContext host, HostServices services, DamagedLog log, 
                         .mayServe(assignment, self));
     }
 
-    /// @param ended learns on the owner's thread whether the log may be cut
+    /// @param ended is told on the owner's thread whether the log may be truncated
     void keepAside(Consumer<Boolean> ended) {
         try {
             host.runOnDisk(log.repair().directory(), () -> {
@@ -57,7 +57,7 @@ record DamagedCut(PartitionContext host, HostServices services, DamagedLog log, 
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.warn("{}: its records from offset {} on cannot be kept aside: {}", host.name(), from, e.toString());
-            // The damage itself may be a sector that no later attempt can read either.
+            // Truncate without a copy if the log is unreadable: no later attempt may be able to read that sector.
             return e instanceof UnreadableLogException;
         }
     }

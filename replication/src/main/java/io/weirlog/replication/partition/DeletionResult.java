@@ -4,13 +4,13 @@ import io.weirlog.common.Offset;
 
 /// The outcome of a request to delete the records before an offset.
 public sealed interface DeletionResult {
-    /// The partition begins there now: durably on this broker, or in the metadata if it is tiered.
+    /// The partition now begins at `logStart`: durably on this broker, or in the metadata if it is tiered.
     record Begins(Offset logStart) implements DeletionResult {}
 
     /// The offset is beyond the high watermark.
     record OutOfRange(Offset logStart, Offset highWatermark) implements DeletionResult {}
 
-    /// This broker leads, and does not know yet how far its predecessor's watermark was.
+    /// This broker is a new leader, and does not know yet how far the previous high watermark had advanced.
     record EndUnknown() implements DeletionResult {}
 
     /// The topic's `cleanup.policy` does not contain `delete`.
@@ -22,7 +22,7 @@ public sealed interface DeletionResult {
     /// This broker does not lead the partition.
     record NotLeader() implements DeletionResult {}
 
-    /// A bound of the broker is reached: `limit` names it.
+    /// The broker has reached the limit that `limit` names.
     record Overloaded(String limit) implements DeletionResult {}
 
     /// The log failed; the records may or may not be gone.

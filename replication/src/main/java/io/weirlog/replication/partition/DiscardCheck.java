@@ -17,7 +17,7 @@ final class DiscardCheck {
     /// The check downloads the records, so a large log waits longer.
     private static final long BYTES_PER_MILLI = 20_000;
 
-    /// The partition is unavailable while its new leader waits.
+    /// Caps the wait of a new leader, because its partition is unavailable meanwhile.
     private static final long LEADER_WAIT_MILLIS_MAX = 30_000;
 
     enum Verdict {

@@ -38,10 +38,10 @@ public final class DiskFailureHandler {
     /// The longest time for which a starting broker waits for a damaged replica's removal from the in-sync set.
     private static final long LEAVING_MILLIS_MAX = 30_000;
 
-    /// How long a log whose write found no room waits before it is reopened without room. Recovery reads its end.
+    /// The pause before a log that hit a full disk is reopened while it is still full. Each reopening reads its tail.
     private static final long REOPEN_MILLIS = 30_000;
 
-    /// How long the last complete replica waits before it opens a log again that no repair can help.
+    /// The pause before the last complete replica tries again to open a log that cannot be repaired.
     static final long LAST_REPLICA_RETRY_MILLIS = 5_000;
 
     private final PartitionContext host;
@@ -81,7 +81,8 @@ public final class DiskFailureHandler {
     /// Stops a replica with a damaged log. `replaced` runs once the replica is neither in sync nor eligible, and must
     /// lead to [PartitionHost#open] or to another call of this method (L3).
     ///
-    /// @param reopen present if the failure may pass. The last complete replica cannot leave, and runs this instead
+    /// @param reopen present if the failure may be transient. The last complete replica cannot leave those sets,
+    ///     so it runs `reopen` instead of `replaced`
     public void stopUntilReplaced(Runnable replaced, Optional<Runnable> reopen) {
         var sinceMillis = services.nowMillis();
         Predicate<PartitionAssignment> retries = assignment -> reopen.isPresent()
@@ -94,7 +95,7 @@ public final class DiskFailureHandler {
         host.stop("its log is damaged and offline until its records can come from its leader");
     }
 
-    /// The log is damaged and closed, until [#resume] (L3).
+    /// Takes a replica whose damaged log is closed out of service, until [#resume] is called (L3).
     void stopUntilRepaired() {
         repair = new Repair(_ -> false, () -> {}, services.nowMillis());
         host.stop("its log is damaged and offline until it is repaired from other replicas");
@@ -123,7 +124,7 @@ public final class DiskFailureHandler {
         return log.formerEnd();
     }
 
-    /// The closed log has given up its offsets from `end` on, whatever its saved watermark says.
+    /// Records that the closed log was truncated to `end`, regardless of its saved watermark.
     void logCut(Offset end) {
         log.endedAt(end);
     }
@@ -135,21 +136,21 @@ public final class DiskFailureHandler {
         open.run();
     }
 
-    /// The log is missing or short: `open` is run once that can cost no other replica its records (L3).
+    /// Stops a replica with a missing or short log. `open` runs once serving cannot make others lose records (L3).
     public void stopUntilHarmless(ShortLog found, Runnable open) {
         repair = new Repair(assignment -> found.mayServe(assignment, services.self()), open, services.nowMillis());
         host.stop("its log is damaged and offline while another replica may have more: " + found.describe());
     }
 
-    /// The log may be in another data directory: `open` is run once this replica only follows (L10).
+    /// Stops a replica whose log may be in another data directory. `open` runs once it can only follow (L10).
     public void stopUntilAnotherLeads(String reason, Runnable open) {
         repair = new Repair(assignment -> assignment.onlyFollows(services.self()), open, services.nowMillis());
         host.stop(reason);
     }
 
-    /// Whether a damaged replica is about to leave the complete ones. A starting broker waits for that before it asks
-    /// to be put into service. Otherwise it could be elected first and become the last complete replica, which
-    /// cannot leave.
+    /// Whether a damaged replica is about to leave the in-sync and eligible sets. A starting broker waits for that
+    /// before it asks to be put into service. Otherwise it could be elected first and become the last complete
+    /// replica, which cannot leave.
     boolean isLeaving() {
         var pending = repair;
         var assignment = host.assignment();
@@ -186,7 +187,7 @@ public final class DiskFailureHandler {
         var openLog = log.current();
         var hasStopped = published.isFailed();
         if (openLog.isEmpty() || (hasStopped && !awaitsRoom)) {
-            return; // A sync that was under way met a log that had stopped before.
+            return; // The failure comes from a sync that was in flight when the replica stopped.
         }
         var failed = openLog.get();
         if (DiskFull.isCauseOf(failure) && !failed.hasSyncFailed()) {
@@ -234,7 +235,7 @@ public final class DiskFailureHandler {
         return awaitsRoom && published.isFailed() && !openLog.isPoisoned();
     }
 
-    /// Nothing can be deleted from a log whose write has failed, and deleting may be the only way to get room.
+    /// Reopens a log whose write has failed, so that it can delete records. That may be the only way to free space.
     private void reopenWithoutRoom() {
         var nowMillis = services.nowMillis();
         if (!awaitsRoom || !published.isFailed() || roles.isLogBusy() || nowMillis - reopenedMillis < REOPEN_MILLIS) {
@@ -250,7 +251,7 @@ public final class DiskFailureHandler {
                 });
     }
 
-    /// The log has been opened: begins its role, unless the replica still waits for room.
+    /// Begins the role of a newly opened log, unless the replica still waits for disk space.
     void opened(PartitionLog openLog) {
         if (awaitsRoom && published.isFailed()) {
             resumeIfThereIsRoom();
@@ -277,8 +278,7 @@ public final class DiskFailureHandler {
         roles.end(AppendResult.UnknownCause.STORAGE_FAILED, "its disk is full");
     }
 
-    /// Asks to leave the in-sync set if the partition has failed. Call this after it stops and after each metadata
-    /// change.
+    /// Asks to leave the in-sync set if the partition has failed. Call it after a stop and after each metadata change.
     void leaveIfFailed() {
         if (!published.isFailed()) {
             return;

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Keeps a follower's events in order while its log is with another thread ([LogWork]).
+/// Keeps a follower's events in order while a disk thread changes its log ([LogWork]).
 ///
 /// The bounds are those of the owner's own queue: batches hold credit until they are released, and watermarks replace
 /// each other ([NewestMoved]).
@@ -44,7 +44,7 @@ final class FollowerInbox {
         return paused;
     }
 
-    /// Holds later events back. The caller takes over the release of the present one, which this returns.
+    /// Holds later events back. Returns the action that releases the current event, which the caller must now run.
     Runnable pause() {
         paused = true;
         return takeRelease();

@@ -35,13 +35,14 @@ import org.slf4j.LoggerFactory;
 public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRole.class);
     private static final long RETRY_MILLIS = 200;
-    /// How often a replica without room asks for its leader's log start. Each time the leader begins to send batches.
+    /// How often a replica with a full disk asks for its leader's log start. Each time, the leader also sends batches.
     static final long WITHOUT_ROOM_RETRY_MILLIS = 5_000;
 
     private static final String DISK_NEARLY_FULL =
             "its disk has too little space for a follower: it resumes " + PartitionView.Failed.UNTIL_ROOM;
 
-    /// A copy up to this size may use the reserve. A follower without room must cut before it can follow deletions.
+    /// Copies of truncated records up to this size may use the disk reserve, because a follower with a full disk must
+    /// truncate before it can apply its leader's deletions.
     private static final long SMALL_TAIL_BYTES = 1 << 20;
 
     private final RoleContext host;
@@ -57,7 +58,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     private final DiscardCheck discard;
     private PartitionAssignment assignment;
 
-    /// The offset of a start-over that waits for the store. The inbox is paused meanwhile.
+    /// The offset at which the log restarts once the store has confirmed its records. The inbox is paused meanwhile.
     private Optional<Offset> awaitedStart = Optional.empty();
 
     /// @param assignment must name a leader
@@ -135,7 +136,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void received(FromLeader message, Runnable done) {
-        // A `Moved` holds no memory of the network, so it may outlive `done`.
+        // A `Moved` holds no network buffer, so it may outlive `done`.
         moved.add(message.message())
                 .ifPresentOrElse(waiting -> deliver(() -> new FollowerEvent.Received(waiting.take()), done), done);
     }
@@ -181,7 +182,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void end(AppendResult.UnknownCause cause, String message) {
-        // Otherwise the leader keeps the session for as long as the stream lasts, and wants this replica in sync.
+        // Without a `Close`, the leader keeps the session while the stream lasts, and wants this replica in sync.
         link.say(assignment.id(), new FollowerMessage.Close(follower.session()));
         link.detach(assignment.id(), this);
         inbox.clear();
@@ -254,7 +255,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     }
 
     private void truncateTo(Offset end) {
-        // A cut before dropped tombstones empties the log.
+        // Truncating below the end of the dropped tombstones empties the whole log.
         var isWhole = end.isBefore(log.compaction().deletes().end()) && end.isBefore(log.logEndOffset());
         cut("truncate its log", riskOfCut(isWhole ? log.logStartOffset() : end), () -> {
             LOG.info("{}: truncating its log from {} to {}", host.name(), log.logEndOffset(), end);
@@ -294,7 +295,8 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         return RiskyCut.of(assignment, services.self(), LogOutline.of(log), follower.highWatermark(), from);
     }
 
-    /// R13: records that may have been acknowledged are copied first. Without room for that the log stays as it is.
+    /// Truncates the log, but first copies aside records that may have been acknowledged (R13). If the disk has no room
+    /// for the copy, the log stays unchanged.
     private void cut(String what, Optional<RiskyCut> risky, LogWork.Step change) {
         long bytes = risky.map(cut -> log.bytesFrom(cut.from())).orElse(0L);
         if (bytes > SMALL_TAIL_BYTES && !services.room().mayWrite(log.directory(), bytes)) {
@@ -333,7 +335,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
         });
     }
 
-    /// A tiered leader may have only the tail. That is no reason to give up the local copy of archived records.
+    /// Returns how far to delete. A tiered leader may keep only the tail, so the archive's start caps its log start.
     private Offset deletedEnd(Offset leaderStart) {
         if (log.config().held()) {
             return log.logStartOffset();

@@ -20,10 +20,10 @@ import java.util.OptionalLong;
 ///
 /// A partition's only replica stays in the set, because no other could take over.
 final class IsrSelfRemoval {
-    /// A request that did not reach the controller counts as refused. Writers, or the broker's start, wait meanwhile.
+    /// The retry delay after a refused or lost request. It is short, because producers or the broker's start wait.
     private static final long RETRY_MILLIS = 500;
 
-    /// Each refused request is an entry in the metadata log, and a refusal may last until an operator acts.
+    /// The retry delay if a refusal may last until an operator acts. Each request adds an entry to the metadata log.
     private static final long SLOW_RETRY_MILLIS = 5_000;
 
     private final BrokerId self;
@@ -76,7 +76,8 @@ final class IsrSelfRemoval {
                 && nowMillis - askedMillis < (mayHaveToStay(assignment) ? SLOW_RETRY_MILLIS : RETRY_MILLIS);
     }
 
-    /// The controller keeps the last complete replica, and one whose leaving would cause an unclean election.
+    /// Whether the controller may refuse the removal. It keeps the last complete replica, and any replica whose removal
+    /// would cause an unclean election.
     private boolean mayHaveToStay(PartitionAssignment assignment) {
         var risksUncleanElection = assignment.elections().unclean()
                 && assignment.metadata().inSync().stream().allMatch(self::equals);

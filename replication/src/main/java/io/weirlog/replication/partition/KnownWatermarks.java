@@ -46,7 +46,7 @@ public final class KnownWatermarks {
         private final Map<TopicPartition, Offset> known;
         /// The watermarks from before the restart whose logs have not been opened yet. Guarded by this object.
         private final Map<TopicPartition, Offset> former;
-        /// Partitions for which the file may hold more than [#known] does. Guarded by this object.
+        /// Partitions whose watermark in the file may be higher than in [#known]. Guarded by this object.
         private final Set<TopicPartition> lowered = new HashSet<>();
         /// Held while the file is written.
         private final ReentrantLock writing = new ReentrantLock();
@@ -221,13 +221,12 @@ public final class KnownWatermarks {
         of(log).forget(id);
     }
 
-    /// Forgets the watermarks of all other partitions, which no longer have a log on this broker.
+    /// Forgets the watermarks of partitions outside `ids`, which no longer have a log on this broker.
     public void keepOnly(Set<TopicPartition> ids) {
         folders.values().forEach(folder -> folder.keepOnly(ids));
     }
 
-    /// Checkpoints the current watermarks of a data directory. Partitions that are not in service keep their old
-    /// values.
+    /// Checkpoints the current watermarks of a data directory. Partitions out of service keep their old values.
     ///
     /// @return whether a watermark has risen
     public boolean write(Path path, Map<TopicPartition, Supplier<PartitionView>> views) throws IOException {

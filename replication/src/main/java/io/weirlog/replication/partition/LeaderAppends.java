@@ -91,7 +91,7 @@ final class LeaderAppends {
     }
 
     private void answerOrQueue(AppendPlan.Repeated repeated) {
-        // After a failed write, later appends could fill the offsets that a waiting one relies on.
+        // Never queue a duplicate whose original was not written: later appends could take the original's offsets.
         if (repeated.first().isPresent()
                 || isMarker(repeated.command())
                 || repeated.end().isAfter(log.logEndOffset())) {
@@ -154,7 +154,7 @@ final class LeaderAppends {
     private void answerRepeated(AppendPlan.Repeated repeated) {
         var command = repeated.command();
         if (repeated.end().isAfter(log.logEndOffset())) {
-            command.refuse(new AppendRefusal.Overloaded(OPEN_FILES)); // As its first coming in this turn.
+            command.refuse(new AppendRefusal.Overloaded(OPEN_FILES)); // Its original in this turn was refused too.
             return;
         }
         Optional<AppendResult.Repeated> answer;
@@ -207,7 +207,7 @@ final class LeaderAppends {
             host.storageFailed(e);
             return false;
         } catch (RuntimeException e) {
-            // The partition stops, and answers only the appends that wait already.
+            // Answer these appends here: the partition stops, and answers only those that are already queued.
             accepted.forEach(command -> command.complete(failedWrite("writing failed")));
             throw e;
         }
@@ -215,8 +215,7 @@ final class LeaderAppends {
         return true;
     }
 
-    /// Queues the written appends for acknowledgement. Refuses the rest, which the limit on open files kept out of the
-    /// log.
+    /// Queues the written appends for acknowledgement, and refuses those that hit the limit on open files.
     private void written(List<AppendCommand> accepted, Offset from, long wallMillis, long begunNanos) {
         var base = from;
         var logEnd = log.logEndOffset();

@@ -53,7 +53,7 @@ record LeaderCopyCheck(
         var next = switch (answer) {
             case RepairAnswer.Batches batches -> batches.next();
             case RepairAnswer.Deleted(var start) -> start;
-            // A follower would truncate the uncommitted rest of this epoch.
+            // The leader may lack the uncommitted rest of this epoch, which a follower would truncate anyway.
             case RepairAnswer.Absent() ->
                 from.isBefore(highWatermark) ? from : request.range().to();
             case RepairAnswer.Damaged _, RepairAnswer.Declined(), RepairAnswer.Unavailable() -> from;

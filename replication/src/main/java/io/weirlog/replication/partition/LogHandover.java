@@ -32,7 +32,7 @@ public final class LogHandover {
         this.repairs = repairs;
     }
 
-    /// Returns the log if it is sound, and in service or only short of room.
+    /// Returns the log if it is undamaged, and either in service or only waiting for disk space.
     public Optional<PartitionLog> movable() {
         return log.current()
                 .filter(open -> repairs.isIdle()
@@ -42,7 +42,7 @@ public final class LogHandover {
 
     /// Refuses new appends until [#take], so that those in flight get a definite answer.
     ///
-    /// @return completes when they have it
+    /// @return a future that completes when all of them are answered
     public CompletableFuture<Void> drain() {
         var quiet = new CompletableFuture<Void>();
         turn.pause(true);
@@ -50,7 +50,7 @@ public final class LogHandover {
         return quiet;
     }
 
-    /// Ends the role and gives up the log. Returns false, and serves on, if that log cannot be taken now.
+    /// Ends the role and releases the log. If `copied` cannot be released now, returns false and keeps serving.
     public boolean take(PartitionLog copied) {
         turn.pause(false);
         if (roles.isLogBusy() || !movable().equals(Optional.of(copied))) {

@@ -40,7 +40,7 @@ public final class LogMaintenance {
     /// Resumes a repair that waits for the store's confirmation.
     private Runnable resumeRepair = () -> {};
 
-    /// The last head that retention has applied in full.
+    /// The last archive head that retention has applied in full.
     private Optional<ArchiveHead> appliedHead = Optional.empty();
 
     LogMaintenance(
@@ -67,8 +67,8 @@ public final class LogMaintenance {
         applyLocally(trustedMillis);
     }
 
-    /// Uploads apply a tiered partition's retention, but they need the store. Expired records must leave the disks
-    /// without it. The next pass repeats a proposal that fails.
+    /// Deletes expired records that are not archived yet. Uploads normally apply a tiered partition's retention, but
+    /// records must expire even while the store is down. The next pass repeats a proposal that fails.
     private void expireUnarchived(long trustedMillis) {
         var leader = roles.leader();
         var tiered = log.current().filter(openLog -> openLog.tier().isEnabled());
@@ -134,12 +134,12 @@ public final class LogMaintenance {
         }
     }
 
-    /// A new head frees segments at once: a busy partition would fill its disk between two passes of retention.
+    /// Applies a new archive head at once, because a busy partition could fill its disk before the next retention pass.
     void assigned(PartitionAssignment known, PartitionAssignment changed) {
         if (changed.archive().isPresent()
                 && !(changed.archive().equals(known.archive())
                         && changed.logConfig().equals(known.logConfig()))) {
-            applyLocally(clock.wallMillis()); // A wrong clock costs only local copies.
+            applyLocally(clock.wallMillis()); // A wrong clock can delete only local copies of archived records.
         }
         if (!changed.archive().equals(known.archive())) {
             roles.leader().ifPresent(LeaderRole::logStartMayHaveMoved);
@@ -149,7 +149,7 @@ public final class LogMaintenance {
         }
     }
 
-    /// A head may arrive before the watermark that lets a follower apply it, or while the log is not in service.
+    /// Applies an archive head that arrived ahead of a follower's watermark, or while the log was out of service.
     void tick() {
         var head = host.assignment().archive();
         if (head.isPresent()
@@ -164,7 +164,7 @@ public final class LogMaintenance {
         return !published.highWatermark().isBefore(head.end());
     }
 
-    /// Returns how far the local copy of these offsets may be deleted now (A9). Only the head's offsets need the store.
+    /// Returns how far the local copy of these offsets may be deleted now (A9). The store must confirm archived ones.
     Offset confirmedEnd(OffsetRange wanted) {
         var head = host.assignment()
                 .archive()
@@ -190,7 +190,7 @@ public final class LogMaintenance {
     }
 
     private void confirmed() {
-        // A later tick applies the head if the log is busy now.
+        // If the log is busy now, a later tick applies the archive head.
         appliedHead = Optional.empty();
         applyLocally(clock.wallMillis());
         var resume = resumeRepair;
@@ -237,7 +237,7 @@ public final class LogMaintenance {
         };
     }
 
-    /// On return the start is durable, and the followers are about to hear of it.
+    /// Advances the log start durably, and notifies the followers.
     private DeletionResult deleteLocally(PartitionLog openLog, Offset start) {
         try {
             openLog.deleteRecordsBefore(start);
@@ -262,7 +262,7 @@ public final class LogMaintenance {
         if (end.isAfter(endMax) || roles.isLogBusy() || published.isFailed()) {
             return false;
         }
-        // The rest of the segment goes too if it may: that saves a rewrite, and keeps a snapshot of the producers.
+        // Delete the rest of the segment too if allowed: that saves a rewrite, and keeps a producer snapshot.
         var start = openLog.repair()
                 .segmentsOf(OffsetRange.at(end.plus(-1)))
                 .map(OffsetRange::to)

@@ -30,7 +30,7 @@ final class LogWork {
     private final Consumer<SystemLimitException> limitReached;
     private boolean inFlight;
 
-    /// @param limitReached called if a step could open no file
+    /// @param limitReached called if a step hits the limit on open files
     LogWork(PartitionContext host, Consumer<SystemLimitException> limitReached) {
         this.host = host;
         this.limitReached = limitReached;

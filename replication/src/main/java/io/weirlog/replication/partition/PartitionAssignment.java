@@ -17,7 +17,7 @@ import java.util.Set;
 ///
 /// @param adding replicas that a reassignment adds
 /// @param elections who may lead besides the in-sync replicas
-/// @param archive the head, if the topic is tiered and one is committed
+/// @param archive the archive head, if the topic is tiered and has a committed head
 public record PartitionAssignment(
         TopicPartition id,
         String topic,
@@ -42,7 +42,6 @@ public record PartitionAssignment(
         adding = Set.copyOf(adding);
     }
 
-    /// A partition without an archive.
     public PartitionAssignment(
             TopicPartition id,
             String topic,
@@ -64,7 +63,7 @@ public record PartitionAssignment(
         this(id, topic, leader, metadata, Set.of(), Elections.IN_SYNC_ONLY, logConfig);
     }
 
-    /// A new partition that has its leader for its only replica.
+    /// Creates the assignment of a new partition whose only replica is its leader.
     public static PartitionAssignment alone(TopicPartition id, String topic, BrokerId leader, LogConfig logConfig) {
         var replicas = List.of(leader);
         var standing = new PartitionMetadata.Standing(new BrokerEpoch(0), true);
@@ -76,7 +75,7 @@ public record PartitionAssignment(
         return metadata.leaderEpoch();
     }
 
-    /// No replica needs to have the records before this offset.
+    /// Returns the end of the archived records. No replica needs to have the records before it.
     Offset archivedEnd() {
         return archive.map(ArchiveHead::end).orElse(Offset.ZERO);
     }

@@ -23,10 +23,9 @@ interface PartitionContext {
     /// A write or sync of the log has failed.
     void storageFailed(IOException failure);
 
-    /// The disk has too little room for the role: the partition is out of service until there is some.
+    /// Takes the partition out of service until its disk has enough free space.
     void outOfRoom(String message, long neededBytes);
 
-    /// The log was synced.
     void synced();
 
     /// Wakes the callers that wait for the newest assignment, if it has taken effect.

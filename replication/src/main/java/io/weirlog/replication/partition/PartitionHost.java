@@ -181,7 +181,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         }
     }
 
-    /// The refusal of appends if the newest metadata name another leader, however far the owner is behind.
+    /// Returns a refusal if the newest metadata name another leader, even if the owner has not applied them yet.
     public Optional<AppendRefusal> ledElsewhere() {
         var newest = handed;
         return newest.isLedBy(services.self())
@@ -264,7 +264,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         var wasInSync = isInSync();
         assignment = changed;
         if (wasInSync && !isInSync()) {
-            published.wakeAll(); // Whoever reads here has to go to the leader.
+            published.wakeAll(); // Consumers that read from this replica must switch to the leader.
         }
         log.reconfigure(changed);
         if (published.isFailed() && !changed.leaderEpoch().equals(known.leaderEpoch())) {

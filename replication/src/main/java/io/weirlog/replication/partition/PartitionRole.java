@@ -6,7 +6,6 @@ import io.weirlog.replication.append.AppendResult;
 /// This broker's role for a partition in one leader epoch: leader or follower. It carries out the effects of its state
 /// machine, on the owner thread.
 interface PartitionRole {
-    /// The log was synced.
     void synced();
 
     /// Advances the role's clock. Called about twice a second, unless the partition is idle.

@@ -23,7 +23,7 @@ public sealed interface PartitionView {
             return new Leading(epoch, epochStart, newHighWatermark, log);
         }
 
-        /// The head of a tiered partition. It covers all records that had left the log before this call (A2).
+        /// The archive head of a tiered partition. It covers all records that had left the log before this call (A2).
         public Optional<ArchiveHead> archive() {
             return log.tier().head();
         }
@@ -48,14 +48,14 @@ public sealed interface PartitionView {
 
     /// Another broker leads the partition, or none, and this one has a copy.
     ///
-    /// @param highWatermark as far as this broker knows: it follows the leader's
+    /// @param highWatermark the leader's high watermark, as far as this broker knows it
     record Following(Optional<BrokerId> leader, LeaderEpoch epoch, Offset highWatermark, PartitionLog log)
             implements PartitionView {
         Following withHighWatermark(Offset newHighWatermark) {
             return new Following(leader, epoch, newHighWatermark, log);
         }
 
-        /// The head of a tiered partition. A follower's metadata may lag, so it may end before the log begins.
+        /// The archive head of a tiered partition. If this broker's metadata lag, it may end before the log begins.
         public Optional<ArchiveHead> archive() {
             return log.tier().head();
         }

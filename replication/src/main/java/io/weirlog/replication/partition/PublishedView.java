@@ -81,7 +81,7 @@ final class PublishedView {
         };
     }
 
-    // The owner.
+    // Only the owner thread may call the following methods.
 
     Offset highWatermark() {
         return highWatermark;

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 ///          other damage is left                               another round after a pause
 /// ```
 ///
-/// [#reported], [#damage], [#read] and [#skip] are for any thread, the rest is for the owner's.
+/// "It has left" means that the replica has left the in-sync and eligible sets. Any thread may call [#reported],
+/// [#damage], [#read] and [#skip]. Only the owner thread may call the other methods.
 public final class RepairManager {
     private static final Logger LOG = LoggerFactory.getLogger(RepairManager.class);
 
@@ -57,7 +58,7 @@ public final class RepairManager {
     /// Guarded by itself, because any thread reports.
     private final List<OffsetRange> suspects = new ArrayList<>();
 
-    /// The known damage of a log that was closed. It is verified again after the opening, which it must not delay.
+    /// The known damage of a log that was closed. It is verified only after the reopening, so as not to delay that.
     private final List<OffsetRange> formerMarks = new ArrayList<>();
 
     private volatile @Nullable LogRepair log;
@@ -266,7 +267,8 @@ public final class RepairManager {
         } else {
             result.deletedEnd()
                     .filter(end -> result.unanswered().isEmpty() || isArchived(end))
-                    // The repair may lack room for good. The next segment's snapshot keeps the producers.
+                    // Delete the unrepaired archived segment, because the disk may never have room for its repair. The
+                    // next segment's snapshot keeps the producer state.
                     .or(() -> result.unrepairedEnd().filter(this::isArchived))
                     .ifPresent(this::deleteBefore);
             result.blocked().ifPresent(diskFailures::closeIfIdle);
@@ -277,15 +279,15 @@ public final class RepairManager {
         return !end.isAfter(host.assignment().archivedEnd());
     }
 
-    /// A new leader may have missed its predecessor's last deletion. The other replica has deleted these records
-    /// on request or by retention, so this loses nothing that the topic keeps.
+    /// Deletes damaged records that another replica has deleted on request or by retention, or that are archived. The
+    /// topic loses nothing: a new leader may merely have missed its predecessor's last deletion.
     private void deleteBefore(Offset end) {
         if (maintenance.deleteDamaged(end, this::hurry)) {
             deleted(end);
         }
     }
 
-    /// An empty log in its place would lack the sound batches that follow, which a damaged leader may need.
+    /// Deletes only the log's front. Replacing the log would drop later valid batches, which a damaged leader may need.
     private void deleteBefore(Closed damaged, Offset end) {
         var front = damaged.log().repair().segmentsOf(new OffsetRange(Offset.ZERO, end));
         if (front.isPresent()
@@ -331,7 +333,7 @@ public final class RepairManager {
         stalledRounds = hasLeft && result.repaired() == 0 && result.lost().isEmpty() ? stalledRounds + 1 : 0;
         var pauseMillis = isLastComplete && !hasLeft ? DiskFailureHandler.LAST_REPLICA_RETRY_MILLIS : FRUITLESS_MILLIS;
         if (isSound && (closedIsRepaired || services.nowMillis() - fruitlessMillis > pauseMillis)) {
-            // The opening may cut an unsynced end.
+            // Reopening may truncate an unsynced tail, so the replica first leaves the in-sync set if it can.
             if (hasLeft || isLastComplete) {
                 fruitlessMillis = closedIsRepaired ? fruitlessMillis : services.nowMillis();
                 resume(damaged, damaged.reopen());
@@ -363,7 +365,7 @@ public final class RepairManager {
         var asked = host.assignment();
         var leader = asked.leader().filter(broker -> !broker.equals(services.self()));
         var files = damaged.log();
-        // The damaged directory stays beside the new one.
+        // The disk needs room for a second copy, because the damaged directory is kept beside the new one.
         if (leader.isEmpty() || !services.room().mayWrite(files.repair().directory(), files.sizeBytes())) {
             return;
         }

@@ -33,7 +33,7 @@ public final class RepairQueue {
     /// Returns whether the repair may run at once. Otherwise `plan` is called when it may, on any thread. Either way
     /// the repair must call [#leave] afterwards.
     ///
-    /// @param directory the partition's
+    /// @param directory the partition's directory
     synchronized boolean enter(Path directory, Runnable plan) {
         var folder = folders.computeIfAbsent(StorageFailures.folderOf(directory), _ -> new Directory());
         if (folder.running == runningMax) {

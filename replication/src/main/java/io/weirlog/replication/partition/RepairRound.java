@@ -40,7 +40,7 @@ final class RepairRound {
     private static final int REWRITES_MAX = 3;
     private static final int LOST_RANGES_MAX = 64;
 
-    /// This many rounds wait for a failing store. Later ones give archived offsets up, and with them their producers.
+    /// This many rounds wait for a failing store. Later rounds give up the archived offsets and their producer state.
     private static final int ARCHIVE_ATTEMPTS_MAX = 6;
 
     private final PartitionContext host;
@@ -55,14 +55,14 @@ final class RepairRound {
     private @Nullable LogVerification verification;
     private @Nullable SegmentRepair segment;
     private @Nullable MarkerSearch markers;
-    /// The segments before this offset have had their turn.
+    /// This round has already processed the segments before this offset.
     private Offset position = Offset.ZERO;
 
     private final List<OffsetRange> skipped = new ArrayList<>();
     private boolean lacksBatches;
     private boolean isContradicted;
 
-    /// The log is then cut at the first lost offset. Deleting its front instead would lose its producers (P2).
+    /// If true, the log is truncated at the first lost offset. Deleting its front would lose producer state (P2).
     private boolean divergesFromArchive;
 
     private Optional<OffsetRange> blocked = Optional.empty();
@@ -72,7 +72,7 @@ final class RepairRound {
     private Optional<Refusal> leaderRefusal = Optional.empty();
     private @Nullable RepairAnswer leaderAnswer;
 
-    /// The latest log start that a replica with the partition's history has answered.
+    /// The highest log start reported by a replica that shares the partition's history.
     private Offset otherLogStart = Offset.ZERO;
 
     private Optional<Offset> deletedEnd = Optional.empty();
@@ -101,11 +101,11 @@ final class RepairRound {
     /// The leader's answer for an offset that no replica supplied.
     record Refusal(Offset at, RepairAnswer answer) {}
 
-    /// @param repaired the number of segments
+    /// @param repaired the number of repaired segments
     /// @param blocked offsets that cannot be repaired while the log is open
     /// @param deletedEnd the end of the lost offsets that another replica has deleted, or that the archive has
     /// @param unrepairedEnd the end of a segment that needs the archive and is still damaged
-    /// @param unverified suspects that a failure has left over
+    /// @param unverified the suspect ranges that were not verified because of a failure
     record Result(
             int repaired,
             long verifiedBytes,
@@ -186,8 +186,8 @@ final class RepairRound {
         }
     }
 
-    /// A supplier cannot leave aborted records out while their transaction is open there, or while its log is closed.
-    /// Both may last until this log is repaired.
+    /// Asks again for unfiltered batches if the supplier cannot omit aborted records. It cannot while their transaction
+    /// is open there or its log is closed, and both may last until this log is repaired.
     private void takeOrAskAgain(BrokerId source, RepairRequest wanted, RepairAnswer answer) throws IOException {
         var mayLackOutcome = answer instanceof RepairAnswer.Declined
                 || (answer instanceof RepairAnswer.Unavailable && options.attempt() >= REWRITES_MAX);
@@ -208,7 +208,7 @@ final class RepairRound {
                 }));
     }
 
-    /// Deleting archived batches instead would lose no record, but a recovery finds their producers in them (P2).
+    /// Fetches batches from the archive. Deleting them would lose no record, but recovery needs their producers (P2).
     ///
     /// @param lacking the front of `wanted` that no replica has
     private void fetchArchived(OffsetRange lacking, RepairRequest wanted) throws IOException {
@@ -225,7 +225,7 @@ final class RepairRound {
             } else if (isDeletionHarmless()) {
                 throw new IOException("the segment is to be downloaded again, with the outcomes of its transactions");
             } else {
-                // The log deletes its front up to here, and a backfill brings it back.
+                // The log deletes its records up to here, and a backfill downloads them again.
                 giveUp(OffsetRange.of(
                         lacking.from().value(),
                         Math.min(lacking.to().value(), assignment.archivedEnd().value())));
@@ -242,7 +242,7 @@ final class RepairRound {
         onDisk(this::fetch);
     }
 
-    /// An open log deletes an archived segment that a round leaves damaged, and keeps its producers.
+    /// Whether the segment is archived and the log open, so that deleting it loses neither records nor producer state.
     private boolean isDeletionHarmless() {
         return options.isOpen() && !position.isAfter(assignment.archivedEnd());
     }
@@ -261,7 +261,7 @@ final class RepairRound {
 
     private void takeArchived(RepairAnswer answer, OffsetRange lacking) throws IOException {
         if (answer instanceof RepairAnswer.Absent && options.mayLoseTail() && lost.isEmpty()) {
-            // The leader's log continues the archive (A5), so this is its answer too.
+            // The leader's log continues the archive (A5), so the leader would give the same answer.
             leaderAnswer = answer;
             isContradicted = true;
             divergesFromArchive = true;
@@ -276,7 +276,7 @@ final class RepairRound {
         var contradicts = received instanceof RepairAnswer.Absent;
         if (received instanceof RepairAnswer.Batches batches && !accept(batches)) {
             answer = new RepairAnswer.Declined();
-            // A supplier's compaction contradicts nothing. The next round begins with another supplier.
+            // Batches that differ only by compaction prove no divergence. The next round asks another supplier first.
             contradicts = segment().suits(batches) || options.attempt() >= REWRITES_MAX;
         }
         isContradicted |= contradicts && assignment.isComplete(source);
@@ -303,7 +303,7 @@ final class RepairRound {
         return batches;
     }
 
-    /// The walk goes on behind lost offsets even without consent, so that all of them can be named.
+    /// Skips lost offsets. The scan continues even without an operator's consent, so that all losses can be reported.
     private void giveUp(OffsetRange range) {
         segment().skip(range.to());
         if (options.consent().stream().anyMatch(given -> given.encloses(range))) {
@@ -326,7 +326,7 @@ final class RepairRound {
         lost.add(joins ? lost.removeLast().span(range) : range);
     }
 
-    /// A copy that cannot fit would take all followers of the disk out of sync, in every round.
+    /// Checks the free space first. A rewrite that fills the disk would take all its followers out of sync each round.
     private void beginRewrite() throws IOException {
         requireRoom(segment().rewrittenBytes());
         rewrite();
@@ -337,7 +337,7 @@ final class RepairRound {
         try {
             segment().rewrite(STEP_BYTES);
         } catch (DamagedLogException e) {
-            // The segment's transaction index may be damaged too. Only an opening rebuilds it after the repair.
+            // The segment's transaction index may be damaged too. Only reopening the log after the repair rebuilds it.
             if (options.attempt() >= REWRITES_MAX) {
                 blocked = log.damaged().stream()
                         .filter(mark -> !mark.to().isAfter(position))
@@ -354,8 +354,8 @@ final class RepairRound {
         }
     }
 
-    /// A damaged end stays on the disk until the replica has left, so that a restart finds it again. The last complete
-    /// replica cannot leave.
+    /// A damaged tail stays on disk until the replica has left the in-sync and eligible sets, so that a restart finds
+    /// it again. The last complete replica is exempt, because it cannot leave.
     private boolean keepsWhatCounts() {
         return segment().keepsTail() && !(segment().cutsTail() && assignment.hasCompleteBesides(services.self()));
     }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplicationStats {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationStats.class);
     private static final long LOG_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
-    /// Far longer than a change of the metadata takes to reach all brokers.
+    /// How long a sender must repeat a refused message before it counts. Metadata changes reach all brokers far sooner.
     private static final long LASTING_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int DISPUTES_MAX = 1024;
 
@@ -85,8 +85,7 @@ public final class ReplicationStats {
         long first = known == null || known.isOverAt(now) ? now : known.firstNanos();
         disputes.put(what, new Dispute(first, now));
         if (disputes.size() > DISPUTES_MAX) {
-            // Prefer to keep the ongoing disputes. If they evicted each other, none would last long enough to be
-            // counted.
+            // Prefer to keep the ongoing disputes. If they evicted each other, none would last long enough to count.
             var quietest = disputes.firstEntry();
             disputes.remove(quietest.getValue().isOverAt(now) ? quietest.getKey() : what);
         }
@@ -99,17 +98,16 @@ public final class ReplicationStats {
         return Objects.requireNonNull(refused.get(kind));
     }
 
-    /// In-sync sets that lost a replica, of partitions led here.
+    /// Returns how often the in-sync set of a partition led here has lost a replica.
     public long isrShrinks() {
         return isrShrinks.sum();
     }
 
-    /// In-sync sets that got a replica, of partitions led here.
+    /// Returns how often the in-sync set of a partition led here has gained a replica.
     public long isrExpands() {
         return isrExpands.sum();
     }
 
-    /// Segments that repairs have replaced.
     public long repairedSegments() {
         return repairedSegments.sum();
     }

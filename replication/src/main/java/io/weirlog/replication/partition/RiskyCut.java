@@ -7,11 +7,11 @@ import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.directory.KeptTails.Risk;
 import java.util.Optional;
 
-/// A follower's cut that may remove acknowledged records (R13).
+/// A follower's truncation that may remove acknowledged records (R13).
 ///
-/// The watermark alone cannot tell, because a follower's lags, and a saved one is seconds old. But a leader that took
-/// over cleanly in the epoch right after the records has all that were acknowledged. If an epoch lies between, the
-/// partition may have had no leader, and this one may have returned from a crash with less than it had.
+/// The watermark alone cannot tell, because a follower's watermark lags, and a saved one is seconds old. But a leader
+/// that took over cleanly in the epoch right after the records has all that were acknowledged. If an epoch lies
+/// between, the partition may have had no leader, and this one may have returned from a crash with less than it had.
 ///
 /// | The records | Risk |
 /// |---|---|
@@ -22,9 +22,9 @@ import java.util.Optional;
 /// | lie below the watermark of a complete replica, whose log is compacted | unsure |
 /// | lie before the leader's start | none, or unsure after an unclean election and during a recovery |
 ///
-/// @param from the first offset to keep
+/// @param from the first offset to copy aside
 record RiskyCut(Offset from, Risk risk) {
-    /// @param cut the offset from which on the log loses its records
+    /// @param cut the offset to which the log is truncated
     static Optional<RiskyCut> of(
             PartitionAssignment assignment, BrokerId self, LogOutline log, Offset highWatermark, Offset cut) {
         if (!log.start().isBefore(log.end())) {
@@ -64,7 +64,7 @@ record RiskyCut(Offset from, Risk risk) {
         if (log.filter(open -> !open.start().isBefore(open.end())).isPresent()) {
             return false;
         }
-        // The end of an only replica's move is recorded like an unclean election.
+        // The metadata record the completed move of a partition's only replica like an unclean election.
         var isSingle = last.metadata().replicas().size() - last.adding().size() == 1;
         var seen = isSingle && last.leader().isPresent() ? last.leaderEpoch().next() : last.leaderEpoch();
         if (cleanSince.filter(epoch -> epoch.value() > seen.value()).isPresent()) {

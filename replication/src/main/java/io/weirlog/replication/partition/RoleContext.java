@@ -21,11 +21,10 @@ interface RoleContext {
     /// A write of the log has failed. The role has ended when this returns.
     void storageFailed(IOException failure);
 
-    /// The disk has too little room for this role, which has ended when this returns.
+    /// Reports that the disk is too full for this role. The role has ended when this method returns.
     void outOfRoom(String message, long neededBytes);
 
-    /// Reports that the role hit the limit on open files. The log is intact: the role ends, and restarts at a later
-    /// tick.
+    /// Reports that the role hit the limit on open files. The log is intact; the role restarts at a later tick.
     void limitReached(SystemLimitException limit);
 
     /// Logs that an append hit a system limit. The role continues, and the producer may retry.

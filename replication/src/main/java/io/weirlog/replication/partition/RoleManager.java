@@ -45,7 +45,7 @@ final class RoleManager implements RoleContext {
     private final EarlyOpens earlyOpens;
     private final DiscardCheck discard;
     private @Nullable PartitionRole role;
-    /// The next tick takes the role again: no file could be opened, or a new leader waits for the store.
+    /// Whether the next tick must retry the role, because no file could be opened or a new leader waits for the store.
     private boolean roleIsMissing;
 
     private long warnedMillis = Long.MIN_VALUE / 2;
@@ -90,7 +90,6 @@ final class RoleManager implements RoleContext {
 
     // Role transitions.
 
-    /// The assignment has changed.
     void changed(PartitionAssignment known, PartitionAssignment changed, PartitionLog openLog) {
         var sameTerm = changed.leaderEpoch().equals(known.leaderEpoch());
         if (sameTerm && role != null) {
@@ -105,7 +104,7 @@ final class RoleManager implements RoleContext {
     /// Begins the role that the assignment gives.
     void take(PartitionLog openLog) {
         roleIsMissing = false;
-        // A cut during which the disk filled up has not been announced.
+        // Clamp the watermark: a truncation during which the disk filled up has not published the lower value.
         published.know(within(openLog, published.highWatermark()));
         var assignment = host.assignment();
         if (assignment.isLedBy(services.self())) {
@@ -146,7 +145,7 @@ final class RoleManager implements RoleContext {
         }
     }
 
-    /// Leading takes room only if the log must first be copied aside.
+    /// Leading needs disk space only if the log must first be copied aside.
     boolean hasRoomToLead(PartitionLog openLog) {
         return openLog.tier().continuesArchive()
                 || !mayDifferFromArchive(host.assignment(), openLog)
@@ -201,7 +200,7 @@ final class RoleManager implements RoleContext {
                 : discard.poll(openLog, promoted.archivedEnd());
     }
 
-    /// A5: the archive wins an unclean election. A restored partition begins in the same way. Off the owner's thread.
+    /// Restarts the log at the archive's end after an unclean election (A5) or a restore. Runs off the owner thread.
     private void beginAtArchiveEnd(PartitionAssignment promoted, PartitionLog openLog, DiscardCheck.Verdict verdict)
             throws IOException {
         if (openLog.sizeBytes() > 0) {
@@ -215,7 +214,7 @@ final class RoleManager implements RoleContext {
         if (verdict == DiscardCheck.Verdict.KEEP_COPY) {
             services.tails().keep(promoted.id().topicId(), openLog, openLog.logStartOffset(), KeptTails.Risk.UNSURE);
         }
-        // The saved watermark goes first: after a crash it would mark the emptied log as damaged.
+        // Lower the saved watermark first. After a crash the old value would mark the emptied log as damaged.
         services.watermarks().distrust(promoted.id(), openLog);
         services.watermarks().cut(promoted.id(), openLog);
         openLog.discardAndStartAt(promoted.archivedEnd());
@@ -235,7 +234,7 @@ final class RoleManager implements RoleContext {
 
     private void promoted(PartitionAssignment promoted, PartitionLog openLog) {
         if (!log.isOpen() || published.isFailed()) {
-            return; // Released meanwhile, or out of service.
+            return; // The partition was released or taken out of service meanwhile.
         }
         var assignment = host.assignment();
         if (!promoted.leaderEpoch().equals(assignment.leaderEpoch())) {
@@ -314,7 +313,7 @@ final class RoleManager implements RoleContext {
                 release);
     }
 
-    /// An assignment that came meanwhile goes first: a follower must not confirm a leader that it knows is deposed.
+    /// Applies any newer assignment first, because a follower must not confirm a leader that it knows is deposed.
     private void resume(PartitionRole asked, PartitionAssignment known, PartitionLog openLog, Runnable next) {
         if (asked.equals(role)) {
             changed(known, host.assignment(), openLog);

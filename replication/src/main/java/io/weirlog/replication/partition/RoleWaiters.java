@@ -24,7 +24,7 @@ final class RoleWaiters {
         return signal;
     }
 
-    /// The owner has got the assignment.
+    /// Registers the signal of an assignment that has reached the owner.
     void taken(CompletableFuture<Void> signal) {
         waiting.add(signal);
     }

@@ -42,7 +42,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
     private final Execution.Owner owner;
     private final Consumer<Throwable> onDeath;
     private final int number;
-    /// Partitions with something to write this turn, in the order in which they got it.
+    /// The partitions with appends to write in this turn, in the order of their first append.
     private final Set<Member> active = new LinkedHashSet<>();
     /// Partitions with pending requests, whose deadlines must be checked.
     private final Set<Member> waiting = new LinkedHashSet<>();
@@ -56,7 +56,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         /// Returns the partition's display name.
         String name();
 
-        /// The refusal of an append in this shard's inbox, if another shard has become the owner. For any shard.
+        /// Returns a refusal for an append in `shard`'s inbox if the partition has a new owner. Any shard may call it.
         default Optional<AppendRefusal> refusalAt(Shard shard) {
             return Optional.empty();
         }
@@ -67,7 +67,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         /// Takes an append, to be written at the end of the turn.
         void collect(AppendCommand command);
 
-        /// Writes all that the turn collected, at once.
+        /// Writes all appends that were collected in this turn together.
         void endTurn();
 
         /// Returns whether any request with a deadline is pending.
@@ -79,8 +79,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         /// Takes the partition offline after a failure.
         void stop(String message);
 
-        /// Handles the error that the JVM throws when a mapped page cannot be read or written, if the log did not catch
-        /// it.
+        /// Handles the JVM's error for a mapped page that cannot be read or written, if the log did not catch it.
         void pageUnreadable(InternalError failure);
     }
 
@@ -107,7 +106,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
 
     /// Hands an append to its owner; false if the inbox is full or the shard is closing.
     boolean offer(Member member, AppendCommand command) {
-        // Once the append is in the inbox, a turn may close the batch.
+        // Read the length first: once the append is in the inbox, a turn may close the batch.
         var isLarge = command.batch().length() >= LARGE_BATCH_BYTES;
         var entry = unanswered.add(member, command);
         if (closing || !inbox.offer(entry)) {
@@ -121,7 +120,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         return true;
     }
 
-    /// Answers in place of an owner that waits for its disk: see [UnansweredAppends].
+    /// Answers appends on behalf of an owner that is blocked on its disk; see [UnansweredAppends].
     public void abandon(Function<Member, Optional<AppendRefusal>> refusals) {
         unanswered.abandon(refusals);
     }
@@ -154,9 +153,9 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         }
     }
 
-    /// Waits for a task that was handed to the owner. Not for the owner itself.
+    /// Waits for a task that was handed to the owner. The owner itself must not call it.
     ///
-    /// @throws ExecutionException if it failed, or the owner died before it came to it
+    /// @throws ExecutionException if the task failed, or the owner died before running it
     public void await(CompletableFuture<?> task) throws InterruptedException, ExecutionException {
         owner.await(CompletableFuture.anyOf(task, death));
     }

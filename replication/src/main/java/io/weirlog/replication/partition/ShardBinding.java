@@ -53,7 +53,7 @@ public final class ShardBinding {
         execute(() -> shard.runFor(member, work));
     }
 
-    /// Makes `next` the owner, once the present one has run the tasks that it has. The partition has no role.
+    /// Makes `next` the owner once the current owner has run its queued tasks. The partition must have no role.
     public void moveTo(Shard next, Shard.Member member) {
         var former = shard;
         synchronized (this) {

@@ -32,7 +32,7 @@ final class DirectoryScrubber {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrubber.class);
     /// A small read costs a disk about as much as one of this size. So the rate also bounds the number of reads.
     private static final long READ_COST_BYTES_MIN = 64 << 10;
-    /// The wall clock may jump while the scrubber is idle.
+    /// The longest sleep of an idle scrubber, because the wall clock may jump meanwhile.
     private static final long IDLE_MILLIS_MAX = 60_000;
     private static final long WAIT_MILLIS = 100;
     private static final long RETRY_MILLIS = 10_000;
@@ -204,7 +204,7 @@ final class DirectoryScrubber {
             }
             return outcome;
         } catch (RuntimeException | InternalError e) {
-            // The last is how the JVM reports that a mapped page cannot be read. One log must not stop the others.
+            // The JVM reports an unreadable mapped page as `InternalError`. One log must not stop the others.
             LOG.error("{} cannot be scrubbed", replica.host().name(), e);
             return new ReplicaScrub.Result.Ended(false);
         }

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The recurring passes over one data directory: which replica is next, and the checkpoint from which a pass continues
-/// after a restart. For the directory's scrubbing thread, except [#checkpoint].
+/// after a restart. Only the directory's scrubbing thread may call it, except [#checkpoint].
 final class ScrubPasses {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubPasses.class);
     private static final long SAVE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -105,7 +105,7 @@ final class ScrubPasses {
         }
     }
 
-    /// A failure costs only progress. The writes of the logs decide whether the disk has failed.
+    /// Saves the checkpoint. A failure only loses progress, and does not fail the disk: the logs' writes decide that.
     void save() {
         var known = checkpoint;
         savedNanos = clock.nanoTime();

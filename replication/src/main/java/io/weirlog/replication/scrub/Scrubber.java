@@ -29,7 +29,7 @@ public final class Scrubber {
     /// The maximum number of requested scrubs that run at once.
     static final int REQUESTS_MAX = 16;
 
-    /// Requested scrubs that are running, or whose results are kept. A caller whose result is gone starts over, so
+    /// The most requested scrubs to remember, running or finished. A caller whose result is gone starts over, so
     /// results must outlast the scrubs of all callers that wait.
     private static final int REMEMBERED_MAX = 1024;
 
@@ -42,7 +42,7 @@ public final class Scrubber {
     private final ReplicationClock clock;
     private final Execution execution;
     private final BiConsumer<TopicPartition, OffsetRange> damaged;
-    /// The oldest first.
+    /// The requested scrubs, oldest first.
     private final Map<RequestKey, RequestedScrub> requests = new LinkedHashMap<>();
 
     private final Map<Path, DirectoryScrubber> scrubbers = new LinkedHashMap<>();
@@ -68,8 +68,7 @@ public final class Scrubber {
         this.damaged = damaged;
     }
 
-    /// Must be called once. The passes begin after `ReplicaManager.recovered`, because they would miss partitions
-    /// before.
+    /// Must be called once. Passes begin only after `ReplicaManager.recovered`, so that they miss no partition.
     public synchronized void start(ScrubConfig config) {
         isRecurring = config.bytesPerSecond().isPresent();
         for (var folder : directories.online()) {

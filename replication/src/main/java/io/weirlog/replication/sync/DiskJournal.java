@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class DiskJournal {
     private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
     /// The approximate bytes that the device writes for one sync of a file. The journal is created once small syncs
-    /// have cost as much.
+    /// have cost as many bytes as its size.
     private static final int SYNC_COST_BYTES = 16 << 10;
 
     private static final long CLOSE_MILLIS_MAX = 10_000;
@@ -27,7 +27,7 @@ final class DiskJournal {
     private final SyncConfig config;
     private final Execution execution;
     private final BooleanSupplier allowed;
-    /// Runs the creation and the checkpoints.
+    /// Creates the journal and runs its checkpoints.
     private final Execution.Pool background;
 
     private volatile @Nullable Journal journal;

@@ -31,7 +31,7 @@ public final class FlushPolicy {
     /// @return whether a sync is to be asked for now
     public boolean isDue(Offset closedEnd, Offset logEnd, long nowMillis, LogConfig config) {
         if (config.durability() != Durability.PAGE_CACHE || !logEnd.isAfter(asked)) {
-            // A log that was cut is durable up to its end.
+            // A truncated log is durable up to its end.
             asked = logEnd;
             unflushedSinceMillis = OptionalLong.empty();
             return false;

@@ -6,7 +6,7 @@ package io.weirlog.replication.sync;
 /// the number of waiting logs, so it is measured. The estimate decays while shared calls are not used, slowly enough
 /// that trying one again costs only a small share of the time.
 final class SyncChoice {
-    /// Fewer logs do not justify flushing the whole file system.
+    /// The fewest waiting logs that justify flushing the whole file system.
     static final int SHARING_LOGS_MIN = 8;
 
     private static final double WEIGHT = 0.5;

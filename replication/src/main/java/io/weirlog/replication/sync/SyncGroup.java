@@ -79,7 +79,7 @@ final class SyncGroup implements Closeable {
             }
             waiting.add(own);
             while (own.part == Part.WAITS) {
-                own.changed.awaitUninterruptibly(); // As long as the disk takes, like any sync.
+                own.changed.awaitUninterruptibly(); // Like any sync, this waits as long as the disk takes.
             }
             return own.part;
         } finally {

@@ -61,7 +61,7 @@ final class SyncQueue {
         return !forJournal.isEmpty();
     }
 
-    /// Takes all logs that wait for the journal. [#journaled] follows.
+    /// Takes all logs that wait for the journal. The caller must then call [#journaled].
     List<WaitingLog> takeForJournal() {
         var all = List.copyOf(forJournal);
         forJournal.clear();

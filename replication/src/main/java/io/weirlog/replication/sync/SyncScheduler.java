@@ -56,20 +56,18 @@ public final class SyncScheduler implements AutoCloseable {
 
     /// A handle for requesting the syncs of one log.
     public record Ticket(Place awaited, Place flushed) {
-        /// Asks for a sync that covers everything appended before this call. Asking again before it begins costs
-        /// nothing.
+        /// Requests a sync of everything appended before this call. Further requests before it begins cost nothing.
         public void request() {
             awaited.request();
         }
 
-        /// As [#request], if nobody waits for the sync.
+        /// As [#request], for a background flush that no acknowledgement waits for.
         public void flush() {
             flushed.request();
         }
     }
 
-    /// Creates the scheduler, with shared syncs where the data directories support them. Call it before any log is
-    /// opened.
+    /// Creates the scheduler, with shared syncs where the data directories support them. Call it before any log opens.
     public static SyncScheduler of(
             Storage storage, List<Path> folders, SyncConfig config, Execution execution, LongSupplier nanoTime) {
         var syncer = new SyncScheduler(storage, config, execution, nanoTime);

@@ -3,7 +3,7 @@ package io.weirlog.coordinator.delay;
 /// The steps in which delayed records wait. Step k holds each parcel for 2^k seconds, so parcels leave a step in the
 /// order in which they entered it, and only the first one needs a timer.
 public final class DelaySteps {
-    /// Each step is a partition, so the number never changes. The last step lasts 24 days and can be repeated.
+    /// Each step is a partition, so their count must never change. The last step lasts 24 days and can be repeated.
     public static final int COUNT = 22;
 
     private static final long FIRST_MILLIS = 1_000;
@@ -29,7 +29,7 @@ public final class DelaySteps {
     /// Returns when a parcel leaves the step. Leaving too soon is harmless: it enters another step unless it is due.
     static long leaveMillis(int step, StepLog.Held held, long nowMillis) {
         if (held.enteredMillis() > nowMillis + FIRST_MILLIS) {
-            return nowMillis; // A clock was ahead. The parcel must not block those that a correct clock has stamped.
+            return nowMillis; // Stamped by a clock that was ahead, this parcel must not block those behind it.
         }
         long endMillis = held.enteredMillis() + (FIRST_MILLIS << step);
         return held.parcel().postponements() > 0

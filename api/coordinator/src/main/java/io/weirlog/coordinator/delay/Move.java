@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// One transaction of a step: the parcels that leave it, where each goes, and the checkpoint behind them.
+/// One transaction of a delay step: the parcels that leave it, their destinations, and the step's new checkpoint.
 public final class Move {
-    /// A single parcel may be larger.
+    /// The size limit of one move. Only a move of a single parcel may exceed it.
     private static final int BYTES_MAX = 1 << 20;
     private static final int PARTITIONS_MAX = 256;
 
-    /// Each checkpoint repeats the drops, so only those of the latest topics are kept.
+    /// The number of deleted topics whose counts of dropped records are kept. Each checkpoint repeats all of them.
     private static final int DROPS_MAX = 32;
 
     private final List<StepLog.Held> taken = new ArrayList<>();
@@ -99,7 +99,7 @@ public final class Move {
         return Collections.unmodifiableSortedMap(passed);
     }
 
-    /// Goes to the log of the step that the parcels leave.
+    /// Returns the checkpoint to append to the log of the step that the parcels leave.
     public StepLog.Checkpoint checkpoint() {
         return new StepLog.Checkpoint(cursor, droppedRecords, List.copyOf(drops));
     }

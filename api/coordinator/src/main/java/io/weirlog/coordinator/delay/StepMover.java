@@ -21,7 +21,7 @@ public final class StepMover {
     private static final long WAIT_MILLIS_MAX = 10_000;
     /// Bounds the search for the last checkpoint in a step from which no parcel has moved for a long time.
     private static final long CHECKPOINT_INTERVAL_BYTES = 64 << 20;
-    /// Counting a large backlog must not delay moves.
+    /// Limits the pages counted in one call, so that counting a large backlog does not delay moves.
     private static final int COUNTED_PAGES_MAX = 16;
 
     private final int step;
@@ -35,7 +35,7 @@ public final class StepMover {
     private OptionalLong awaitedOffset = OptionalLong.empty();
     private Optional<Move> inFlight = Optional.empty();
     private StepLog.Checkpoint stored = new StepLog.Checkpoint(0, 0, List.of());
-    /// No parcel lies between the stored cursor and this one.
+    /// The read position. It may be ahead of the checkpoint's cursor, but no parcel lies between the two.
     private long cursor;
     private long countedOffset;
     private long bytesSinceCheckpoint;
@@ -56,7 +56,7 @@ public final class StepMover {
         this.targets = targets;
     }
 
-    /// May be called again after the log has thrown.
+    /// Returns the next action. The call may be repeated after the log has thrown an exception.
     public Action next(long nowMillis) {
         long stable = log.stableOffset();
         if ((!loaded || inFlight.isPresent()) && !load(stable)) {
@@ -108,7 +108,7 @@ public final class StepMover {
         return backlogCounted;
     }
 
-    /// The counts are too low until [#hasCountedBacklog].
+    /// Returns the record counts by topic. They are too low until [#hasCountedBacklog] is true.
     public List<Tally.Count> counts() {
         return tally.counts();
     }

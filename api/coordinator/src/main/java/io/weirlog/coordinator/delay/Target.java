@@ -4,7 +4,7 @@ package io.weirlog.coordinator.delay;
 public sealed interface Target {
     /// @param batchBytesMax the size limit for the records of one batch, without its header
     record Open(int batchBytesMax, boolean keysRequired) implements Target {
-        /// The topic's configs may have changed since the records were put.
+        /// Checks the records again, because the topic's configs may have changed while they were delayed.
         boolean accepts(Parcel.Content content) {
             return content.batchBytes() <= batchBytesMax && !(keysRequired && content.keyless());
         }

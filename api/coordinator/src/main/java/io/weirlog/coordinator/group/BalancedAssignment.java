@@ -175,7 +175,7 @@ final class BalancedAssignment {
                 best = Optional.of(new Move(from, taker, topic));
             }
             if (taker == byLoad.first()) {
-                break; // There is none better.
+                break; // No member has a lower load.
             }
         }
         return best;

@@ -79,7 +79,7 @@ final class ClassicGroup {
         return stored == 0 ? GroupConfig.SESSION_MILLIS_DEFAULT : stored;
     }
 
-    /// A member or its successor has named a session timeout. The next coordinator needs the longest (G4).
+    /// Stores the member's session timeout if it is the longest so far, because the next coordinator needs that (G4).
     /// Within a generation the stored timeout only rises, so repeated joins write nothing.
     void storeSession(ClassicMetadata metadata, Changes changes) {
         if (meta().hasMembers() && metadata.sessionMillis() > storedSessionMillis()) {
@@ -112,7 +112,6 @@ final class ClassicGroup {
         return protocol;
     }
 
-    /// Why the last rebalance began.
     String rebalanceReason() {
         return rebalanceReason;
     }
@@ -137,7 +136,7 @@ final class ClassicGroup {
         return leader.equals(Optional.of(member));
     }
 
-    /// Whether members that the last coordinator had may still come again.
+    /// Whether members of the previous coordinator may still return.
     boolean isReturning() {
         return joinPhase.isReturning();
     }
@@ -162,7 +161,7 @@ final class ClassicGroup {
         joinPhase.returned(member, now);
     }
 
-    /// Another process takes the place of a static member.
+    /// Replaces a static member with its new process, and fences the old process.
     void replace(ClassicMember former, ClassicMember next, Changes changes) {
         former.answer(ClassicRefusals.fenced(id), changes);
         members.remove(former);
@@ -188,7 +187,7 @@ final class ClassicGroup {
                 instance.isPresent() ? ClassicRefusals.fenced(id) : ClassicRefusals.unknownMember(id, member.value()));
     }
 
-    /// Removes members, for which the others then rebalance.
+    /// Removes members, and starts a rebalance among the remaining ones.
     void remove(Collection<ClassicMember> gone, String reason, Changes changes) {
         if (gone.isEmpty()) {
             return;
@@ -373,7 +372,7 @@ final class ClassicGroup {
     private void putGeneration(OptionalLong emptySince, Changes changes) {
         var meta = meta();
         if (emptySince.isPresent() && !meta.hasMembers()) {
-            return; // All went before there was a generation.
+            return; // All members left before a generation with members was stored.
         }
         generation = rules.nextGroupEpoch(meta.epoch(), generation);
         var next = meta.inGeneration(generation, emptySince, members.size(), members.sessionMillisMax());

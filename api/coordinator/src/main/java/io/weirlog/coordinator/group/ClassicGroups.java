@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// The classic groups of one partition of `__offsets`: those that have members now, or may have.
+/// The classic groups of one partition of `__offsets` that have members, or whose members may still return.
 final class ClassicGroups {
     private final GroupConfig config;
     private final GroupStore store;
@@ -30,7 +30,7 @@ final class ClassicGroups {
         this.rules = rules;
     }
 
-    /// A new coordinator waits for the members that the last one had.
+    /// Starts waiting for the members of the previous coordinator.
     void begin(Moment now) {
         store.groups().values().stream()
                 .filter(group -> group.members().isEmpty() && group.meta().hasMembers())
@@ -87,7 +87,7 @@ final class ClassicGroups {
     void tick(Changes changes) {
         for (var id : deadlines.due(changes.now().monotonicMillis())) {
             if (changes.isLarge()) {
-                break; // The others are due still.
+                break; // The remaining groups stay due for the next tick.
             }
             Optional.ofNullable(groups.get(id)).ifPresent(group -> {
                 group.tick(changes);
@@ -206,7 +206,7 @@ final class ClassicGroups {
         return answer;
     }
 
-    /// Returns the refusal for each leaver, in their order; empty where it has left.
+    /// Returns one result for each leaving member, in request order: a refusal, or empty if the member has left.
     List<Optional<GroupReply.Refused>> leave(ClassicRequest.Leave leave, Changes changes) {
         var id = leave.group();
         var group = Optional.ofNullable(groups.get(id)).orElseGet(() -> newGroup(id, changes));

@@ -48,7 +48,7 @@ final class ClassicMember {
         return member;
     }
 
-    /// The next process under the same instance id, with the assignment of the one before.
+    /// Creates the member for a new process with the same instance id. It inherits this member's assignment.
     ClassicMember successor(MemberId next, ClassicMetadata nextMetadata, long nowMillis) {
         var member = new ClassicMember(next, nextMetadata, nowMillis);
         member.assignment = assignment;

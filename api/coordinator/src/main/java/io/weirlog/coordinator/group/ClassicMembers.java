@@ -19,7 +19,7 @@ final class ClassicMembers {
     private final GroupId group;
     private final int membersMax;
     private final Map<MemberId, ClassicMember> members = new LinkedHashMap<>();
-    /// Ids that clients were given to join with.
+    /// The pending member ids: those that were issued to clients which have not joined with them yet.
     private final NavigableMap<MemberId, Expected> expected = new TreeMap<>();
 
     /// @param awaitedUntilMillis the time until which a rebalance waits for the client
@@ -52,7 +52,7 @@ final class ClassicMembers {
         return get(id).orElseThrow(() -> new InvariantViolation("member %s is gone".formatted(id)));
     }
 
-    /// The static member of that name.
+    /// Returns the static member with this instance id.
     Optional<ClassicMember> named(InstanceId instance) {
         var name = Optional.of(instance);
         return first(member -> member.metadata().instance().equals(name));

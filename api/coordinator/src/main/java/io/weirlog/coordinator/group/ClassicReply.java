@@ -46,9 +46,9 @@ public sealed interface ClassicReply {
     enum State {
         /// No members; some may have been given ids and not joined yet.
         EMPTY,
-        /// Members join.
+        /// The group waits for its members to join.
         PREPARING_REBALANCE,
-        /// The leader assigns.
+        /// The group waits for its leader to send the assignments.
         COMPLETING_REBALANCE,
         STABLE,
         /// The group has no members and no pending member ids. Only its records in the log remain.

@@ -40,7 +40,7 @@ public sealed interface ClassicRequest {
             boolean maySkipAssignment)
             implements ClassicRequest {}
 
-    /// Asks for the member's assignment. [ClassicReply.Synced], once the leader has sent all of them.
+    /// Asks for the member's assignment. The reply is [ClassicReply.Synced], once the leader has sent all assignments.
     ///
     /// @param protocolType if present, it must be the group's
     /// @param protocol if present, it must be the one that the group has chosen
@@ -60,7 +60,7 @@ public sealed interface ClassicRequest {
     /// Renews a member's session. The reply is [GroupReply.Done].
     record Heartbeat(GroupId group, Ref member) implements ClassicRequest {}
 
-    /// Removes members. [ClassicReply.Left].
+    /// Removes members. The reply is [ClassicReply.Left].
     record Leave(GroupId group, List<Leaver> leavers) implements ClassicRequest {
         public Leave {
             leavers = List.copyOf(leavers);
@@ -71,7 +71,7 @@ public sealed interface ClassicRequest {
     /// @param reason human-readable; may be empty
     record Leaver(Optional<MemberId> member, Optional<InstanceId> instance, String reason) {}
 
-    /// Commits offsets by Kafka's rules: the member need not own the partitions. [GroupReply.PartitionResults].
+    /// Commits offsets; as in Kafka, the member need not own the partitions. Replies [GroupReply.PartitionResults].
     ///
     /// @param by the committing member. It may be empty only if the group has no members or the commit is
     ///     transactional, since older clients omit it there. A group without members treats a negative generation

@@ -25,7 +25,6 @@ public record CommittedOffset(
     /// Kafka clients commit this value to continue at the start of the partition.
     public static final long EARLIEST = -2;
 
-    /// Returns a copy with another commit time.
     CommittedOffset at(long otherCommitMillis) {
         return new CommittedOffset(nextOffset, leaderEpoch, note, otherCommitMillis, metadataIndex, request, previous);
     }

@@ -13,7 +13,7 @@ final class Footprints {
     private static final long GROUP_BYTES = 900;
     private static final long MEMBER_BYTES = 1_000;
     private static final long OFFSET_BYTES = 280;
-    /// At worst each pending offset is the only one of its transaction.
+    /// The heap size of a pending offset in the worst case, in which it is the only offset of its transaction.
     private static final long PENDING_BYTES = 300;
 
     private static final long CLASSIC_GROUP_BYTES = 1_200;
@@ -67,7 +67,7 @@ final class Footprints {
         return CLASSIC_MEMBER_BYTES + text(id.value()) + instance + items * ITEM_BYTES + metadata.bytes();
     }
 
-    /// An id that a client was given to join with.
+    /// The heap size of a pending member id.
     static long expectedMember(MemberId id) {
         return 2 * ITEM_BYTES + text(id.value());
     }

@@ -284,7 +284,7 @@ final class Group {
         currents.forEach(this::checkOwners);
     }
 
-    /// The records that make this group, in the order of their keys.
+    /// Returns the records that rebuild this group, in the order of their keys.
     List<GroupRecord> records() {
         var records = new ArrayList<GroupRecord>();
         meta.ifPresent(present -> records.add(new GroupRecord.GroupChanged(id, present)));
@@ -297,7 +297,7 @@ final class Group {
         return records;
     }
 
-    /// The tombstones that end this group.
+    /// Returns the tombstones that delete this group.
     List<GroupRecord> removals() {
         var removals = new ArrayList<GroupRecord>();
         offsets.keySet().forEach(partition -> removals.add(new GroupRecord.OffsetRemoved(id, partition)));

@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.group;
 
-/// The bounds and times of groups, the same on all brokers.
+/// The limits and timeouts of groups. They must be the same on all brokers.
 ///
 /// @param memoryBytes the heap for all groups of a broker that leads all partitions of `__offsets`
 /// @param sessionMillisMin the shortest session timeout that a member may ask for
@@ -35,7 +35,7 @@ public record GroupConfig(
     public static final int OFFSETS_PER_REQUEST_MAX = 10_000;
     public static final int OFFSETS_PER_GROUP_MAX = 100_000;
     public static final int LISTED_GROUPS_MAX = 5_000;
-    /// Ids of requests that a group remembers.
+    /// The number of request ids that a group remembers for deduplication.
     public static final int REQUESTS_REMEMBERED_MAX = 16;
 
     /// How many ended transactions one partition of `__offsets` remembers, and for how long. The time exceeds how long
@@ -44,14 +44,14 @@ public record GroupConfig(
 
     static final long ENDED_TRANSACTION_MILLIS = 3_600_000;
 
-    /// Replaced static members that a classic group remembers. An older one has learned long ago that it is fenced.
+    /// How many replaced static members a classic group remembers. Older ones have long known that they are fenced.
     static final int REPLACED_REMEMBERED_MAX = 64;
 
     /// The maximum size of a classic member's metadata.
     static final int CLASSIC_MEMBER_BYTES_MAX = 1 << 20;
 
-    /// Every record repeats its group's id, which may be very long at the Kafka port. The offsets of one request, and
-    /// the members of one group, may repeat this many characters.
+    /// Limits the length of a group id times the number of offsets in a request, or of members in the group. Every
+    /// record repeats the id, and Kafka clients may choose a very long one.
     static final long REPEATED_ID_CHARS_MAX = 4 << 20;
 
     /// A group without members and offsets may be forgotten for want of memory after this time. Its epochs begin anew

@@ -22,14 +22,14 @@ public enum GroupError {
     INVALID_SESSION_TIMEOUT,
     /// The metadata of a committed offset exceed their size limit.
     NOTE_TOO_LONG,
-    /// A bound of [GroupConfig], or the user's share of the memory, would be passed.
+    /// The request would exceed a limit of [GroupConfig], or the user's share of the memory.
     LIMIT_REACHED,
     /// The coordinator has too much to do at the moment.
     BUSY,
     PARTITION_NOT_OWNED,
     /// Offsets were to be committed in a transaction that is over.
     TRANSACTION_ENDED,
-    /// A transaction that is not over may change offsets that matter for the request.
+    /// An open transaction may still change offsets that the request concerns.
     OFFSETS_PENDING,
     UNKNOWN_PARTITION
 }

@@ -2,7 +2,7 @@ package io.weirlog.coordinator.group;
 
 /// Names a consumer group in its cluster.
 public record GroupId(String value) implements Comparable<GroupId> {
-    /// Stands in records that concern no single group. Kafka clients may also commit offsets under this id.
+    /// The group id of records that concern no single group. Kafka clients may also commit offsets under this id.
     static final GroupId NONE = new GroupId("");
 
     @Override

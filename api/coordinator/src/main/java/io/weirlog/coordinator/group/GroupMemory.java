@@ -15,7 +15,7 @@ import java.util.Optional;
 /// exist: these need memory for their members after each restart, and for pending offsets in each transaction. Such
 /// transient state is therefore also admitted beyond the user's share, while all of it fits into half of the budget.
 final class GroupMemory {
-    /// The ends of transactions take at most this fraction of the budget.
+    /// The records of ended transactions take at most the budget divided by this number.
     private static final int ENDED_TRANSACTIONS_DIVISOR = 4;
 
     private static final int TRANSIENT_DIVISOR = 2;
@@ -23,7 +23,7 @@ final class GroupMemory {
     private final GroupStore store;
     private final MemoryShares shares;
     private final MemoryBudget budget;
-    /// The members of classic groups, which are in no record; for lookups only, since it has no order.
+    /// The memory charged for each classic group's members, which have no records. Unordered, so only for lookups.
     private final Map<GroupId, Charge> classic = new HashMap<>();
 
     private long classicBytes;
@@ -117,7 +117,7 @@ final class GroupMemory {
         }
     }
 
-    /// How many ends of transactions may be remembered. No user is charged for them, and none is refused.
+    /// How many ended transactions may be remembered. No user is charged for them, so they cause no refusal.
     long endedTransactionsMax() {
         long fitting = budget.bytesMax() / ENDED_TRANSACTIONS_DIVISOR / Footprints.ENDED_TRANSACTION_BYTES;
         return Math.clamp(fitting, 1, GroupConfig.ENDED_TRANSACTIONS_MAX);

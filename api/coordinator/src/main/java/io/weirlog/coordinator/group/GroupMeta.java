@@ -56,7 +56,7 @@ public record GroupMeta(
                 other);
     }
 
-    /// The coordinator has made a new target.
+    /// Returns a copy for a new target assignment.
     GroupMeta inEpoch(int newEpoch, OptionalLong emptySince, AssignorKind newAssignor, long newMetadataIndex) {
         return new GroupMeta(newEpoch, emptySince, newAssignor, newMetadataIndex, requests, 0, 0, List.of(), user);
     }
@@ -106,7 +106,7 @@ public record GroupMeta(
                 user);
     }
 
-    /// A classic group has begun a generation.
+    /// Returns a copy for a new generation of a classic group.
     ///
     /// @param emptySince empty if the generation has members
     /// @param sessionMillis the longest session timeout of the members
@@ -116,7 +116,7 @@ public record GroupMeta(
                 generation, emptySince, assignor, metadataIndex, requests, members, sessionMillis, replaced, user);
     }
 
-    /// Whether the group had members when this was written. Those of a classic group have no records.
+    /// Whether the group had members when this record was written. Classic members have no records of their own.
     boolean hasMembers() {
         return epoch > 0 && emptySinceMillis.isEmpty();
     }

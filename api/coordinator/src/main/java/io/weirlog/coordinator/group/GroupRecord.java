@@ -44,7 +44,7 @@ public sealed interface GroupRecord {
 
     record PendingRemoved(GroupId group, long producerId, TopicPartition partition) implements GroupRecord {}
 
-    /// Concerns all groups of the partition of `__offsets`.
+    /// Stores a producer's last ended transaction, for all groups in this partition of `__offsets`.
     record TransactionEnded(long producerId, LastTransaction last) implements GroupRecord {
         @Override
         public GroupId group() {

@@ -7,7 +7,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The reply to a group request.
 public sealed interface GroupReply {
     record Refused(GroupError reason, String message) implements GroupReply {}
 

@@ -19,7 +19,6 @@ public sealed interface GroupRequest {
         return this instanceof From from ? from.request().bare() : this;
     }
 
-    /// A member in one of its epochs.
     record MemberRef(MemberId member, int epoch) {}
 
     record OffsetCommit(TopicPartition partition, long nextOffset, OptionalInt leaderEpoch, String note) {}
@@ -34,10 +33,10 @@ public sealed interface GroupRequest {
     ///
     /// @param epoch the member epoch of the last reply that the member received
     /// @param instance the instance id of a static member, used to detect that another process has replaced it
-    /// @param metadata new ones, or empty to keep the ones it has
+    /// @param metadata the member's new metadata, or empty to keep the current ones
     /// @param owned the member's partitions; omitting one that was revoked as of `epoch` acknowledges the
     ///     revocation
-    /// @param waitMillis how long the answer may wait for something new
+    /// @param waitMillis how long the reply may wait for a change of the assignment
     record Heartbeat(
             GroupId group,
             MemberId member,
@@ -86,7 +85,7 @@ public sealed interface GroupRequest {
     record EndTransaction(long producerId, int transaction, boolean commits) implements GroupRequest {}
 
     /// @param by if present, only a coordinator that knows the member in that epoch answers
-    /// @param partitions empty: all that have an offset
+    /// @param partitions the partitions to fetch, or empty for all that have an offset
     /// @param stable whether to refuse as long as a transaction may change one of them
     record FetchOffsets(
             GroupId group, Optional<MemberRef> by, Optional<List<TopicPartition>> partitions, boolean stable)
@@ -97,7 +96,7 @@ public sealed interface GroupRequest {
 
     record DescribeGroup(GroupId group) implements GroupRequest {}
 
-    /// @param after groups whose ids come after this; empty text for all, including the group with the empty id
+    /// @param after only greater group ids are listed; an empty string lists all groups, even one with the empty id
     record ListGroups(String after, int countMax) implements GroupRequest {}
 
     record DeleteGroup(GroupId group, boolean validateOnly) implements GroupRequest {}

@@ -42,7 +42,7 @@ final class GroupStore {
         this.shares = shares;
     }
 
-    /// The groups that have had no members since then and have no offsets, the longest idle first.
+    /// Returns the groups without offsets that have had no members since `wallMillis`, the longest idle first.
     Stream<GroupId> unusedSince(long wallMillis) {
         return unused.stream().takeWhile(one -> one.sinceMillis() <= wallMillis).map(Unused::group);
     }
@@ -88,7 +88,7 @@ final class GroupStore {
         return withPending.getOrDefault(producerId, Collections.emptyNavigableSet());
     }
 
-    /// Applies a record that follows all records before it, so the invariants hold after each one.
+    /// Applies a new record. Unlike in a replay, no earlier record is missing, so the invariants hold after each one.
     void apply(GroupRecord record) {
         if (record instanceof GroupRecord.CurrentChanged(var id, var member, var current)) {
             group(id).ifPresent(group -> group.checkOwners(member, current));

@@ -132,7 +132,7 @@ final class HeartbeatTracker {
         }
         for (var group : gone.entrySet()) {
             if (changes.isLarge()) {
-                break; // The others are due still.
+                break; // The remaining members stay due for the next tick.
             }
             fence(group.getKey(), group.getValue(), changes);
         }

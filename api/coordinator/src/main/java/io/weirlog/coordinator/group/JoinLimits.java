@@ -3,7 +3,7 @@ package io.weirlog.coordinator.group;
 import io.weirlog.common.TopicPartition;
 import java.util.Optional;
 
-/// The limits for members whose coordinator assigns: their number, and their memory.
+/// Limits the number and the memory of members in groups whose assignment the coordinator computes.
 final class JoinLimits {
     private final GroupConfig config;
     private final SubscribedTopics topics;

@@ -22,7 +22,7 @@ final class JoinPhase {
     private int formerMembers;
     /// The former members that have returned or left; at most `formerMembers` entries.
     private final NavigableSet<MemberId> returned = new TreeSet<>();
-    /// When former members need not be waited for any longer.
+    /// The time at which the wait for the previous coordinator's members ends.
     private long returnEndMillis;
 
     JoinPhase(GroupConfig config, ClassicMembers members) {

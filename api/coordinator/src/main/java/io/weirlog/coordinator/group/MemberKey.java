@@ -2,7 +2,6 @@ package io.weirlog.coordinator.group;
 
 import java.util.Comparator;
 
-/// A member of some group.
 record MemberKey(GroupId group, MemberId member) implements Comparable<MemberKey> {
     private static final Comparator<MemberKey> ORDER =
             Comparator.comparing(MemberKey::group).thenComparing(MemberKey::member);

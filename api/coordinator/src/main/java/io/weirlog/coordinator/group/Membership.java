@@ -151,7 +151,7 @@ final class Membership {
         return new GroupReply.Done();
     }
 
-    /// LeaveGroup removes members of either kind: it is the only request that Kafka's tools have for that.
+    /// Removes members of either group protocol, because Kafka's tools have only LeaveGroup to remove members.
     GroupReply leave(ClassicRequest.Leave leave, Changes changes) {
         var group = store.group(leave.group()).filter(known -> !known.members().isEmpty());
         var results = group.isEmpty()

@@ -74,7 +74,7 @@ final class OffsetExpiry {
         wallAheadMillis = ahead;
     }
 
-    /// Offsets of topics that were deleted go at once. An open recovery may still find an unknown topic.
+    /// Removes the offsets of deleted topics, except during a cluster recovery, which may still find an unknown topic.
     void forgetVanished(Group group, Changes changes) {
         if (topics.topics().isRecovering()) {
             return;

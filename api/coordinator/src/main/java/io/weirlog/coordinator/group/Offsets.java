@@ -73,7 +73,7 @@ final class Offsets {
     /// Commits by Kafka's rules: a member may commit any offset for any partition.
     GroupReply commit(ClassicRequest.Commit commit, Changes changes) {
         var id = commit.group();
-        // G3: in a group with members an id without a generation is a member that was fenced, not a tool.
+        // G3: in a group with members, a member id without a generation comes from a fenced member, not from a tool.
         var by = commit.by().filter(member -> member.generation() >= 0 || classic.isLiving(id));
         var refused = commit.transaction()
                 .flatMap(transactional::ended)
@@ -316,7 +316,7 @@ final class Offsets {
                         GroupError.GROUP_NOT_EMPTY, "group '%s' has %d members: %s".formatted(id, members, advice)));
     }
 
-    /// Makes room for the offset. One that replaces an offset with as long a note needs none.
+    /// Reserves memory for the offset. None is needed if it replaces an offset whose metadata are at least as long.
     private Optional<GroupReply.Refused> claim(
             GroupId id,
             GroupRequest.OffsetCommit offset,

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 ///               <--changes back----
 /// ```
 ///
-/// The last arrow is of the same batch as the one before, unless b is not there yet.
+/// The last two arrows share one batch, unless b has not joined yet.
 ///
 /// A large group has a cooldown ("rest") after each assignment. Until its turn in the [RegroupQueue], new members get
 /// no partitions, and the partitions of departed members stay unassigned.
@@ -44,7 +44,7 @@ final class Rebalance {
 
     /// Raises the group epoch and rebalances after members have joined or left.
     ///
-    /// @param formerMemberEpoch the highest epoch of those that went, 0 if none did
+    /// @param formerMemberEpoch the highest epoch of the members that left, or 0 if none did
     void membersChanged(Group group, int formerMemberEpoch, Changes changes) {
         regroup(group, rules.nextGroupEpoch(group.meta().epoch(), formerMemberEpoch), true, changes);
     }

@@ -84,7 +84,7 @@ final class RequestChecks {
                 .map(problem -> refused(GroupError.INVALID_SESSION_TIMEOUT, problem.message()));
     }
 
-    /// The length of a text in UTF-8, which is how it is kept.
+    /// Returns the length of a text in UTF-8, the encoding in which it is stored.
     static int bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }

@@ -57,7 +57,7 @@ class Rules {
         return named == present;
     }
 
-    /// The assignment of a member of a classic group that has joined again since it missed the answer.
+    /// Returns the assignment that a classic member keeps if it rejoins because it missed the JoinGroup response.
     OpaqueBytes keptAssignment(OpaqueBytes assignment) {
         return assignment;
     }
@@ -67,7 +67,7 @@ class Rules {
         return request.isPresent() && offset.request().equals(request);
     }
 
-    /// Whether the request has been done: doing it again would move the group twice.
+    /// Whether the request was already applied. Applying it again would move the group's offsets twice.
     boolean isDone(GroupMeta meta, Optional<UUID> request) {
         return request.isPresent() && meta.requests().contains(request.get());
     }

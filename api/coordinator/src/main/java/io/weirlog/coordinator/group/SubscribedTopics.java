@@ -12,7 +12,7 @@ final class SubscribedTopics {
     /// Internal topics can be subscribed to by name, but patterns never match them.
     private static final String INTERNAL_PREFIX = "__";
 
-    /// No user is charged for the cache, and it outlives the members.
+    /// The size limit of the cache `found`. It needs one, because no user is charged for it and it outlives members.
     private static final long FOUND_BYTES_MAX = 512 << 10;
 
     private static final long ENTRY_BYTES = 600;

@@ -21,7 +21,6 @@ public final class Topics {
     private final NavigableMap<String, Topic> byName;
     private final Map<TopicId, String> names;
 
-    /// A topic and how many partitions it has.
     public record Topic(TopicId id, int partitions) {
         public Topic {
             Invariant.check(partitions > 0, "topic %s with %s partitions", id, partitions);
@@ -32,7 +31,7 @@ public final class Topics {
         this(metadataIndex, byName, false);
     }
 
-    /// @param recovering whether the cluster recovers from metadata that went back, so that no offset may expire
+    /// @param recovering whether the cluster is recovering from rolled-back metadata; no offset may expire meanwhile
     public Topics(long metadataIndex, Map<String, Topic> byName, boolean recovering) {
         this.recovering = recovering;
         this.queueControls = false;
@@ -68,7 +67,7 @@ public final class Topics {
         return recovering;
     }
 
-    /// Whether the topic is unknown, but an open recovery may still find it.
+    /// Whether the topic is unknown, but the cluster recovery in progress may still find it.
     public boolean mayReturn(TopicId id) {
         return recovering && !names.containsKey(id);
     }

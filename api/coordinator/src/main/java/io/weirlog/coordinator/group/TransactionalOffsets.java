@@ -104,7 +104,7 @@ final class TransactionalOffsets {
             for (var each : pending) {
                 var offset = each.getValue();
                 if (offset.transaction() > end.transaction()) {
-                    continue; // The end comes so late that it was forgotten.
+                    continue; // A delayed end of an earlier transaction must not affect this offset.
                 }
                 // Offsets of an earlier transaction arrived after its end, so they are dropped.
                 if (end.commits() && offset.transaction() == end.transaction()) {

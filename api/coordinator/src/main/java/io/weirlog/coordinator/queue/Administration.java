@@ -26,7 +26,7 @@ final class Administration {
     private final NavigableMap<String, WorkQueue> queues;
     private final MemoryShares shares;
     private final Rules rules;
-    /// The latest deletions, in memory only. A repeated one succeeds, and spares a new queue of the same name.
+    /// The latest deletions, in memory only. A retried deletion succeeds without deleting a new queue of that name.
     private final SequencedSet<QueueRequest.Delete> deletions = new LinkedHashSet<>();
 
     Administration(NavigableMap<String, WorkQueue> queues, MemoryShares shares, Rules rules) {
@@ -114,7 +114,7 @@ final class Administration {
         return Descriptions.describe(queue, topics);
     }
 
-    /// Counts the queue's cursors, because removing a postponed partition frees nothing.
+    /// Returns the extra memory for the new settings. Removing a partition that has no cursor yet frees nothing.
     private static long growthBytes(WorkQueue queue, QueueSettings after, List<String> added, Topics topics) {
         var names = Set.copyOf(after.allTopics());
         long kept = queue.sources().stream()

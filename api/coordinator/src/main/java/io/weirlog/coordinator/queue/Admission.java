@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps takes away from the topics that their users may not read.
+/// Prevents a take from getting jobs of topics that its user may not read.
 ///
 /// Only the worker's broker knows the user, and only the coordinator knows the queue's topics. A take whose rights do
 /// not name exactly these topics gets no job, and its reply lists them.
 final class Admission {
-    /// A worker with the right may be busy for this long before its topic counts as forbidden to all.
+    /// A topic is reported as forbidden after this time without a take from a worker that may read it.
     static final long ABSENT_MILLIS = 60_000;
 
     private final Map<String, Topic> topics = new HashMap<>();
@@ -41,7 +41,7 @@ final class Admission {
         return true;
     }
 
-    /// Returns the queue's topics if the wish names others.
+    /// Returns the queue's topics if the take's rights were checked for a different set of topics.
     Optional<Set<String>> correction(QueueRequest.Wish wish) {
         var names = topics.keySet();
         return wish.rights()
@@ -61,7 +61,7 @@ final class Admission {
         });
     }
 
-    /// Returns whether workers have come, and none of the latest ones may read the source.
+    /// Returns whether workers have sent takes, but no recent worker may read the source's topic.
     boolean isForbidden(Source source) {
         var topic = topics.get(source.topic());
         return topic != null && topic.forbidden;

@@ -22,12 +22,13 @@ final class Attempts {
 
     private Attempts() {}
 
-    /// The attempts that records may share in a queue without a limit of crashes, much as in Kafka.
+    /// The attempts after which a record is delivered alone in a queue without a limit of crashes, much as in Kafka.
     static int shared(QueueSettings settings) {
         return Math.min(SHARED_ATTEMPTS_MAX, Math.ceilDiv(settings.attemptsMax(), 2));
     }
 
-    /// Crashes are not stored below feature level 4, so each failed attempt may have been one.
+    /// Whether each record must be delivered alone. Crashes are not stored below feature level 4, so there each failed
+    /// attempt may have been a crash.
     static boolean runsAlone(Slot slot, WorkQueue queue) {
         return queue.hasControls() ? slot.isSuspect() : slot.attempts() >= shared(queue.settings());
     }
@@ -50,8 +51,8 @@ final class Attempts {
         return millis - Math.floorMod(wallMillis + phase, millis / 2);
     }
 
-    /// Returns the take whose jitter applies. In a large backlog neighbouring jobs count as one take, because scattered
-    /// jobs need far more memory, and a read each.
+    /// Returns the seed of the jitter, normally the take's id. In a large backlog neighbouring jobs share a seed,
+    /// because jobs with scattered due times need far more memory, and a read each.
     static UUID jitterGroup(OpenSlot open) {
         return open.source().pages().jobs() < LARGE_BACKLOG_JOBS || open.span().keyHash() != Offer.Run.NO_KEY
                 ? open.lease().request()

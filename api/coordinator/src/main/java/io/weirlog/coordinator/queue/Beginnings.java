@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 final class Beginnings {
     private Beginnings() {}
 
-    /// Returns the source's next cursor with its beginning.
+    /// Returns `next` with the offset at which the queue began in this partition, if that offset is known.
     static Cursor carry(Source source, Cursor next) {
         var known = source.cursor().marks().began();
         if (known.isEmpty() && next.marks().began().isEmpty()) {
@@ -26,7 +26,8 @@ final class Beginnings {
 
     private static OptionalLong find(Source source, Cursor next) {
         if (next.unresolved().isEmpty()) {
-            // A cursor from before level 4 has counted each offset since its beginning, unless a seek has moved it.
+            // A cursor from before level 4 has no stored beginning, so derive it from the totals. They count each
+            // offset since the beginning, unless a seek has moved the cursor.
             long passed = next.totals().finished()
                     + next.totals().skipped()
                     + source.backlog().open();

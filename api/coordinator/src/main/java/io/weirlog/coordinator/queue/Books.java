@@ -18,11 +18,11 @@ import java.util.Optional;
 final class Books {
     private final WorkQueue queue;
     private final Source source;
-    /// The records that readers did not find, until an offer shows why. They count for retention meanwhile.
+    /// The records that readers did not find. They count as deleted by retention until an offer shows the cause.
     private long missingRecords;
 
     private long missingFrom = Long.MAX_VALUE;
-    /// The answer to this demand may be older than the last read.
+    /// The demand that was in flight when records were found missing. Its offer may be too old to show the cause.
     private Optional<Demand> outdated = Optional.empty();
 
     Books(WorkQueue queue, Source source) {
@@ -35,7 +35,7 @@ final class Books {
         return queue.hasControls() ? kind : kind.withoutReason();
     }
 
-    /// Enters the jobs from before feature level 4.
+    /// Adds the jobs from before feature level 4 to the intake, the left side of the balance.
     void open(Changes changes) {
         enter(intake(source.cursor().totals().finished() + source.backlog().open(), 0), changes);
     }
@@ -78,19 +78,19 @@ final class Books {
                 marks.began());
     }
 
-    /// Returns the totals with the unread jobs in their intake.
+    /// Returns the totals, with the unread jobs counted as having entered the queue.
     Totals withUnread() {
         var totals = source.cursor().totals();
         if (!queue.hasControls()) {
             return totals;
         }
         long unread = source.backlog().unread();
-        // Until the first offer no job is known to be unread; a broker that adds them counts them all as put.
+        // Before the first offer the unread jobs are unknown here. A broker that adds them counts them all as `put`.
         long repeatedMax =
                 source.lookahead().end().isPresent() ? unread : totals.intake().put();
         long repeated =
                 Math.min(repeatedMax, unreadBefore(source.cursor().marks().repeatsBefore()));
-        // A seek back has deducted the open jobs from the repeats. They return with the first offer.
+        // A backward seek subtracts its open jobs from `repeated`, which must not be negative before the first offer.
         return totals.plus(intake(unread, Math.max(repeated, -totals.intake().repeated())));
     }
 
@@ -102,7 +102,7 @@ final class Books {
         return source.cursor().unresolved().map(this::offsetOf).orElse(source.offset());
     }
 
-    /// Brokers resolve the starts of a seek beforehand; an estimate serves for the other kinds.
+    /// Returns the offset of a seek's target. Brokers resolve targets to offsets first, so other kinds are estimated.
     private long offsetOf(Start start) {
         return switch (start) {
             case Start.At(var offset) -> offset.value();
@@ -111,8 +111,8 @@ final class Books {
         };
     }
 
-    /// Returns an unresolved cursor's start if the log is known to have had it. Jobs that were deleted from there on
-    /// are gone. The offset 0 is doubtful in a queue with a later start: a broker sends it if no leader answers.
+    /// Returns an unresolved cursor's start offset if the log is known to have had it; jobs deleted from there on count
+    /// as gone. Offset 0 is no proof in a queue with a later start: a broker sends 0 if no leader answers.
     Optional<Offset> confirmedStart() {
         var cursor = source.cursor();
         return queue.hasControls()
@@ -168,8 +168,7 @@ final class Books {
         return withUnread().plus(stored(topicDeleted ? Kind.GONE_BY_DELETION : Kind.GONE_BY_OPERATOR), lost);
     }
 
-    /// Counts the offsets from the cursor up to `end`, which are in no offered run. The lookahead must have passed
-    /// them.
+    /// Counts the offsets from the cursor up to `end`, which hold no offered job. The lookahead must have passed them.
     void skip(long end, Changes changes) {
         long gap = end - source.offset();
         long compacted = Math.min(gap, source.lookahead().takeCompacted(end));
@@ -200,7 +199,7 @@ final class Books {
         }
     }
 
-    /// Corrects the reason of missing records, and forgets the marks of truncated ones.
+    /// Uses an offer to correct the cause under which missing records count, and to drop marks beyond a truncation.
     void offered(Demand demand, Offer offer, Changes changes) {
         if (offer instanceof Offer.Truncated(var end, var _)) {
             explainMissing(Kind.GONE_BY_TRUNCATION, changes);

@@ -22,7 +22,7 @@ final class Changes {
     private final Moment now;
     private final int partRecordsTarget;
     private final List<List<QueueRecord>> parts = new ArrayList<>();
-    /// Each key is represented by its tombstone.
+    /// The last record of each key in the current part. The tombstone of a key serves as the map key.
     private final Map<QueueRecord, QueueRecord> part = new LinkedHashMap<>();
     /// The keys that had no value when the part began.
     private final Set<QueueRecord> created = new HashSet<>();
@@ -78,7 +78,7 @@ final class Changes {
         }
     }
 
-    /// Marks a point after which the records may be lost: a load can continue from the state so far.
+    /// Allows a new batch to begin here. Call it only where the state can be loaded even if later records are lost.
     void mayEndPart() {
         if (part.size() >= partRecordsTarget) {
             endPart();

@@ -9,8 +9,7 @@ import java.util.OptionalLong;
 /// A queue's stored position in one partition. Each record before it is in a [Slot], in a [Page] or finished.
 ///
 /// Leases and generations take their numbers from one counter of the queue. Each new number is stored in the cursor
-/// that
-/// it concerns, so the largest `serial` restores the counter.
+/// that it concerns, so the largest `serial` restores the counter.
 ///
 /// @param generation changes with each seek. Slots of other generations and leases with lower numbers are void (Q5).
 /// @param unresolved present until the leader has found the start; `position` means nothing until then

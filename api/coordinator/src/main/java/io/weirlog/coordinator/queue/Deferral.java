@@ -4,7 +4,7 @@ import io.weirlog.coordinator.queue.message.QueueLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Takes a cursor past offered jobs that cannot run yet, and parks them. It collects the jobs of each key first, so
+/// Advances a cursor past offered jobs that cannot run yet, and parks them. It collects the jobs of each key first, so
 /// that a page is written once for many of them.
 final class Deferral {
     /// The pages and the cursor are written in one part, which must stay small.

@@ -15,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Builds the descriptions of queues.
 final class Descriptions {
     private static final int HOLDERS_MAX = 100;
 

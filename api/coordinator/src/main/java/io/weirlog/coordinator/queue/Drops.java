@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 /// An unread job cannot be finished. Its drop is stored as a mark in the cursor, and takes effect in the step in which
 /// the cursor comes to the job.
 final class Drops {
-    /// The cursor is written with each lease, so its marks must stay few.
+    /// The limit of pending drops in a partition. They are stored in the cursor, which is written with each lease.
     static final int MARKS_MAX = 100;
 
     private final WorkQueue queue;
-    /// The sources that may have marks.
+    /// The sources that may have pending drops.
     private final Set<Source> watched = new LinkedHashSet<>();
 
     Drops(WorkQueue queue) {
@@ -63,7 +63,7 @@ final class Drops {
         if (!mayBeJob || !marks.add(offset)) {
             return new QueueReply.Controlled(0);
         }
-        // The job at the cursor is always accepted, because it may keep the cursor from all other marks.
+        // The job at the cursor is exempt from the limit, because it may keep the cursor from reaching the other drops.
         if (marks.size() > MARKS_MAX && offset > source.offset()) {
             return RequestChecks.invalid(
                     "%d dropped jobs of this partition still wait for their turn: let workers reach them, or seek"
@@ -74,7 +74,7 @@ final class Drops {
         return new QueueReply.Controlled(1);
     }
 
-    /// Applies the marks that their cursors have reached, and returns whether there were any.
+    /// Applies the pending drops that their cursors have reached, and returns whether there were any.
     boolean advance(Changes changes) {
         boolean changed = false;
         for (var source : watched) {
@@ -92,7 +92,7 @@ final class Drops {
         return changed;
     }
 
-    /// Passes a marked job if it is the next one, so that its drop needs no worker. A letter waits for its kick.
+    /// Skips a dropped job if it is the next one offered, so that no worker is needed. Dead letters wait for a kick.
     private void passOffered(Source source, long offset, Changes changes) {
         var ahead = source.lookahead();
         if (!source.ofDeadTopic() && !ahead.isEmpty() && ahead.first(source).start() == offset) {
@@ -102,8 +102,8 @@ final class Drops {
         }
     }
 
-    /// Passes the marked jobs at the cursor, which the leader cannot read and will never offer. Their leader epoch is
-    /// unknown, so passing them after any other failure could hide a truncation.
+    /// Skips the dropped jobs at the cursor when the leader reports them as damaged, since it will never offer them.
+    /// Their leader epoch is unknown, so skipping them after any other failure could hide a truncation.
     void passDamaged(Source source, Changes changes) {
         if (source.ofDeadTopic() || !source.lookahead().isEmpty()) {
             return;
@@ -119,7 +119,7 @@ final class Drops {
         }
     }
 
-    /// Leases records and drops the marked ones among them. Leases again if none is left.
+    /// Leases records, and removes those that an operator has dropped. Leases again if none is left.
     List<LeasedRange> withoutDropped(Supplier<List<LeasedRange>> lease, Changes changes) {
         var kept = new ArrayList<LeasedRange>();
         List<LeasedRange> leased;

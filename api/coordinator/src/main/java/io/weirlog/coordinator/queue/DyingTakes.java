@@ -25,7 +25,7 @@ final class DyingTakes {
 
     /// Notes whether a queue that has changed has records for a mover.
     void track(WorkQueue queue) {
-        // A letter that was written before the queue knows its start in the dead topic could never be kicked.
+        // Wait for the queue's start offsets in the dead topic: a dead letter written earlier could never be kicked.
         if (queue.slots().nextDying().isPresent()
                 && queue.deadSources()
                         .allMatch(source -> source.cursor().unresolved().isEmpty())) {

@@ -5,9 +5,9 @@ import io.weirlog.coordinator.queue.message.QueueSettings;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Divides a queue's room for open jobs among its priorities and partitions, from feature level 4 on.
+/// Divides a queue's capacity for open jobs among its priorities and partitions, from feature level 4 on.
 final class Fairness {
-    /// The lowest priority leaves this part of the queue's capacity to the higher ones.
+    /// The lowest priority leaves the queue's capacity divided by this number to the higher priorities.
     private static final int RESERVE_PARTS = 8;
     /// A partition opens no more jobs once its idle ones take three times the memory that is left.
     private static final int IDLE_PER_FREE = 3;
@@ -27,7 +27,7 @@ final class Fairness {
                 .toArray();
     }
 
-    /// Returns how much of the queue's room the source's parked retries may use.
+    /// Returns how many of the source's parked retries may be opened, if the queue may open `room` more jobs.
     long retryRoomIn(Source source, long room) {
         if (!queue.hasControls()) {
             return room;
@@ -36,13 +36,13 @@ final class Fairness {
         return Math.max(0, Math.min(allowed, memoryRoom(source.idleRecords(), 0)));
     }
 
-    /// Returns how much of the queue's room the source's first attempts may use.
+    /// Returns how many first attempts the source may open, if the queue may open `room` more jobs.
     long firstAttemptRoomIn(Source source, long room) {
         return queue.hasControls() ? Math.clamp(belowLimit(source), 0, retryRoomIn(source, room)) : room;
     }
 
-    /// Returns how much of the queue's room the source's unread jobs may use. Full pages stop only these, because the
-    /// pages empty only if parked jobs run.
+    /// Returns how many unread jobs the source may open. The memory of parked jobs limits only unread jobs, because
+    /// parked jobs must be able to run to free it.
     long unreadRoomIn(Source source, long room) {
         long idle = source.idleRecords() + source.pages().bytes() / QueueMemory.RECORD_BYTES;
         return queue.hasControls()
@@ -57,8 +57,8 @@ final class Fairness {
                 : queue.memory().roomRecords() - Math.max(idle / IDLE_PER_FREE, keptFreeRecords);
     }
 
-    /// Users lower the limit to bound the work in progress, down to one job at a time, so parked retries count for it.
-    /// The default only protects memory.
+    /// Returns the jobs that count against `openMax`. Parked retries count only if the user has lowered that limit to
+    /// bound the work in progress, perhaps to one job. The default limit only protects memory.
     private long openJobs() {
         boolean isLowered = queue.settings().openMax() < QueueSettings.DEFAULT.openMax();
         return queue.slots().records() + (isLowered ? queue.pages().retries() : 0);
@@ -75,7 +75,7 @@ final class Fairness {
         return top <= 0 ? 0 : capacity / RESERVE_PARTS * (top - rank) / top;
     }
 
-    /// The limit that keeps some partition from going on.
+    /// Returns the limit that currently keeps a partition from opening more jobs, if any.
     Optional<QueueDescription.Limit> limit() {
         long room = queue.room();
         boolean isAtLimit = openJobs() >= queue.settings().openMax();

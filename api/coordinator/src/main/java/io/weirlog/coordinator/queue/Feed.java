@@ -14,12 +14,12 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// Keeps a queue supplied with offers, and follows retention and truncation in its partitions.
+/// Asks partition leaders for a queue's next records, and tracks retention and truncation in their logs.
 ///
 /// Each partition has at most one demand in flight. A partition with enough offered records asks only for the bounds of
 /// its log, at intervals.
 final class Feed {
-    /// The longest time for which lower priorities wait for an offer of a higher one.
+    /// The longest time for which lower priorities wait for the leader of a higher-priority partition to offer records.
     static final long EXPECT_MILLIS = 250;
 
     private static final long REFRESH_MILLIS = 2000;
@@ -54,7 +54,7 @@ final class Feed {
         due.set(source.partition(), changes.nowMillis());
     }
 
-    /// Makes an idle source follow the bounds of its log again.
+    /// Resumes polling the start and end offsets of an idle source's log.
     void watch(Source source, Changes changes) {
         if (due.atMillis(source.partition()).isEmpty()) {
             due.set(source.partition(), changes.nowMillis() + REFRESH_MILLIS);
@@ -94,7 +94,7 @@ final class Feed {
         var demand = new Demand(
                 queue.name(),
                 source.partition(),
-                // The incarnation keeps a late offer from a deleted queue away from its successor.
+                // Adding the incarnation keeps a recreated queue from accepting a late offer for the deleted one.
                 queue.meta().incarnation() + tickets++,
                 cursor.unresolved().orElse(new Start.At(new Offset(ahead.isEmpty() ? source.offset() : ahead.next()))),
                 ahead.isEmpty() ? cursor.position().lastEpoch() : ahead.lastEpoch(),
@@ -113,8 +113,8 @@ final class Feed {
         changes.demand(demand);
     }
 
-    /// Each offer that a cursor passes costs a round trip and a commit, so a partition with parked jobs asks for long
-    /// ones. Other partitions would only wait longer for their first job.
+    /// Whether to ask for long offers, with one hash for a run of equal keys. That helps a partition with parked jobs,
+    /// since each offer costs a round trip and a commit. In other partitions it would only delay the first job.
     private boolean joinsKeys(Source source) {
         return queue.settings().ordered()
                 && source.pages().jobs() > 0
@@ -140,7 +140,7 @@ final class Feed {
         }
     }
 
-    /// Moves the cursor over the offsets without jobs at the end of the offers, and asks for more if few are left.
+    /// Advances the cursor past trailing offered offsets that hold no job, and demands more records if few are left.
     void consumed(Source source, Changes changes) {
         var ahead = source.lookahead();
         long gap = ahead.next() - source.offset();

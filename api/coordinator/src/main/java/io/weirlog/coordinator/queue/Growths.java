@@ -37,7 +37,7 @@ final class Growths {
         byTopic.put(topic, growth);
     }
 
-    /// Begins a growth if the topic has got more sources than `partitionsBefore`.
+    /// Records a [Growth] if the topic now has more partitions than `partitionsBefore`.
     void follow(TopicId topic, int partitionsBefore, Changes changes) {
         var sources = queue.sourcesOf(topic);
         if (queue.hasControls()
@@ -56,7 +56,7 @@ final class Growths {
         return !source.ofDeadTopic() && byTopic.containsKey(source.partition().topicId());
     }
 
-    /// Returns the order of the partitions of the source's topic, if that has grown. It is valid for one take.
+    /// Returns the order in which to read the topic's partitions, if it has gained some. It is valid for one take.
     Optional<Merge> merge(Source source) {
         if (!concerns(source)) {
             return Optional.empty();
@@ -84,7 +84,7 @@ final class Growths {
             this.growth = growth;
         }
 
-        /// Follows the source's cursor.
+        /// Updates the source's place in the order after its cursor has moved.
         void update(Source source) {
             Optional.ofNullable(bySource.remove(source)).ifPresent(heads::remove);
             var ahead = source.lookahead();
@@ -98,8 +98,7 @@ final class Growths {
             }
         }
 
-        /// Returns the source whose jobs go first, so that this one can go on. It is empty until they are
-        /// offered.
+        /// Returns the source to read next so that `source` can advance; empty until that source has offered jobs.
         ///
         /// @param source a source with offered jobs
         Optional<Source> next(Source source) {

@@ -77,7 +77,7 @@ final class KeyLines {
         }
     }
 
-    /// The slot that keeps the source's jobs with this key from running.
+    /// Returns the slot that blocks the source's jobs with this key, if any.
     Optional<OpenSlot> lock(long keyHash, Source source) {
         for (var open : slots.withKey(keyHash)) {
             if (source.ofDeadTopic()
@@ -98,7 +98,7 @@ final class KeyLines {
                 && (!line(keyHash, source).isEmpty() || lock(keyHash, source).isPresent());
     }
 
-    /// The line with the most blocked jobs.
+    /// Returns the line of the key with the most blocked jobs.
     Optional<Line> longest() {
         Optional<Line> longest = Optional.empty();
         for (var next = pages.firstEntry(); next != null; ) {

@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.queue;
 
-/// The kicked letters that follow the cursor in a partition of the dead topic.
+/// The kicked dead letters that follow the cursor in a partition of the dead topic.
 ///
 /// @param end one past the last kicked letter. A job that dies again lies beyond it, and waits for the next kick.
 /// @param letters the kicked letters that the cursor has not passed

@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/// Answers the kicks of one queue, and corrects its number of letters. It runs one [LetterScan] at a time.
+/// Answers the kicks of one queue, and corrects its count of dead letters. It runs one [LetterScan] at a time.
 ///
 /// A kick changes nothing until its scan is over. It then stores all of its ranges and its reply in one part (Q12).
 /// If the scan takes too long, the reply relies on the stored number of letters. Those beyond the scan are
@@ -21,7 +21,7 @@ final class Kicks {
     private static final int WAITING_MAX = 1000;
     private static final long REPLY_MILLIS = 5000;
 
-    /// Recounts pause this many times as long as they take, which bounds their share of the leaders' time.
+    /// The pause after a recount, as a multiple of its duration. It bounds the load that recounts put on leaders.
     private static final int PAUSE_FACTOR = 4;
 
     private static final long PAUSE_MILLIS_MIN = 1000;
@@ -29,7 +29,7 @@ final class Kicks {
     private final WorkQueue queue;
     private final Deque<Waiter> waiting = new ArrayDeque<>(0);
 
-    /// The scan serves the first waiting kick, or else the owed letters, or else a recount.
+    /// The running scan. It serves the first waiting kick, or else locates the owed letters, or else recounts.
     private Optional<LetterScan> scan = Optional.empty();
 
     private long beganMillis;
@@ -44,7 +44,7 @@ final class Kicks {
         this.queue = queue;
     }
 
-    /// Puts a kick in line; [#advance] follows in the same step.
+    /// Enqueues a kick. The caller must call [#advance] in the same step.
     void kick(RequestNumber number, QueueRequest.Kick kick, Changes changes) {
         if (!queue.hasControls()) {
             changes.reply(number, replyWithoutScan(kick).orElseGet(() -> kickByCount(kick, changes)));
@@ -56,7 +56,7 @@ final class Kicks {
         }
     }
 
-    /// Version 0.3.0 may load this state, and knows only a count.
+    /// Stores the kick as a plain count, because version 0.3.0 may load this state and knows no offset ranges.
     private QueueReply kickByCount(QueueRequest.Kick kick, Changes changes) {
         var meta = queue.meta();
         long count = Math.min(kick.count(), meta.letters());
@@ -106,7 +106,7 @@ final class Kicks {
                 QueueError.BUSY, "queue '%s' cannot kick now: %s; try again later".formatted(queue.name(), why));
     }
 
-    /// Notes that letters may have come or gone without a death or a kick.
+    /// Requests a recount, because the number of dead letters may have changed other than by a death or a kick.
     void recount(Changes changes) {
         var meta = queue.meta();
         isDisturbed = true;
@@ -176,7 +176,7 @@ final class Kicks {
         return Optional.of(begun);
     }
 
-    /// A redrive includes the letters that were kicked and have reached no worker.
+    /// Returns how many already kicked letters a redrive takes over: those that have reached no worker.
     private long takenOver(QueueRequest.Kick kick) {
         return kick.redrives() ? kicked(false) + owed(false) : 0;
     }
@@ -236,7 +236,7 @@ final class Kicks {
         queue.store(queue.meta().with(queue.meta().letterState().afterKick(owed, redriver)), changes);
     }
 
-    /// A letter that was written during the scan may count twice, so another scan follows then.
+    /// Stores the scan's count. A dead letter written during the scan may count twice, so another scan follows then.
     private void storeCount(long unkicked, Changes changes) {
         var meta = queue.meta();
         long deaths = Math.max(0, meta.letters() - lettersBefore);

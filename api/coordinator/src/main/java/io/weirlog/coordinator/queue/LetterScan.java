@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/// Counts a queue's letters that are not kicked, by asking the leaders of its dead topic. It stops in each partition at
-/// the end that the first answer reports, and keeps no records.
+/// Counts a queue's dead letters that are not kicked, by asking the leaders of its dead topic. It stops in each
+/// partition at the end that the first answer reports, and keeps no records.
 final class LetterScan {
     /// A scan gives up after this time without progress.
     static final long STALL_MILLIS = 8000;
@@ -66,7 +66,7 @@ final class LetterScan {
         queue.deadSources().forEach(source -> parts.put(source.partition(), new Part(source, nowMillis)));
     }
 
-    /// Leaves out all other partitions and all later letters, unless the list is empty.
+    /// Restricts the scan to these partitions, up to these offsets. An empty list restricts nothing.
     void restrictTo(List<LetterState.Place> ends) {
         if (!ends.isEmpty()) {
             var offsets =

@@ -10,21 +10,21 @@ import java.util.Optional;
 /// Decides how far a queue reads its dead topic: up to the [KickRange] of each partition. Below feature level 4 all
 /// partitions share one count instead, [QueueMeta#kicks].
 final class Letters {
-    /// A partition has at most this many redriven letters in slots. Those that meet an obstacle are parked.
+    /// The most redriven dead letters that a partition keeps in slots. Those that cannot be copied are parked.
     private static final int REDRIVEN_MAX = 2000;
 
     private static final Death REDRIVEN = new Death(Death.Cause.REDRIVEN, "");
 
     private final WorkQueue queue;
 
-    /// False spares each step a pass over the partitions.
+    /// False if no partition has a [KickRange], which saves each step a pass over the partitions.
     private boolean mayHaveRanges = true;
 
     Letters(WorkQueue queue) {
         this.queue = queue;
     }
 
-    /// Returns how many consecutive offered records of the dead topic a take may pass, from the first one on.
+    /// Returns how many consecutive offered dead letters a take may consume, counted from the first one.
     long room(Source source) {
         if (!queue.hasControls()) {
             return queue.meta().kicks();
@@ -61,7 +61,7 @@ final class Letters {
         }
     }
 
-    /// Sees each of the feed's offers before it moves the cursor.
+    /// Inspects an offer for the dead topic. [Feed] calls this before it moves the cursor.
     void observe(Source source, Offer offer, Changes changes) {
         if (!source.ofDeadTopic() || offer instanceof Offer.Failed) {
             return;
@@ -93,7 +93,7 @@ final class Letters {
         }
     }
 
-    /// Cancels the part of a kick that has no range yet, which would otherwise hit the letters at the new position.
+    /// After a seek, cancels the part of a kick that has no range yet. It would apply to the wrong dead letters.
     void sought(Source source, Changes changes) {
         if (source.ofDeadTopic() && queue.hasControls() && queue.meta().kicks() > 0) {
             store(queue.meta().letters() + queue.meta().kicks(), 0, changes);
@@ -151,7 +151,7 @@ final class Letters {
         }
     }
 
-    /// A redrive that lacks room checks again, because other queues free memory without an event for this one.
+    /// Returns when to retry a redrive that lacks memory. No event tells this queue when other queues free some.
     long nextMillis(long nowMillis) {
         boolean redrives = queue.hasControls()
                 && mayHaveRanges
@@ -179,7 +179,7 @@ final class Letters {
         }
     }
 
-    /// Opens redriven letters for the movers. They lock no key, and leave half of the room to other jobs.
+    /// Opens redriven dead letters for the movers. They block no key, and leave half of the capacity to other jobs.
     private void redrive(Source source, Changes changes) {
         var ahead = source.lookahead();
         while (source.cursor().kick().redrives() && !ahead.isEmpty()) {
@@ -207,7 +207,7 @@ final class Letters {
         }
     }
 
-    /// Counts the kicked letters that the log has lost. The cursor takes their offsets for gaps.
+    /// Counts the kicked dead letters that the log has lost as gone. The cursor alone would count them as skipped.
     private void countMissing(Source source, Changes changes) {
         var range = source.cursor().kick();
         long missing = range.letters() - lettersLeft(source);

@@ -22,12 +22,12 @@ final class Lookahead {
 
     private long records;
     private long bytes;
-    /// More is demanded when no more than this many records are left.
+    /// The number of remaining records at or below which the next demand is sent.
     private long lowRecords;
     /// Limits the demands after an offer that did not fit, so that the leader does not scan records in vain.
     private long fittingRecords = Integer.MAX_VALUE;
 
-    /// The compacted offsets before the used runs that are not counted yet, and those after the last run.
+    /// The compacted offsets that are not counted yet: here before the consumed runs, below after the last run.
     private long compactedPassed;
 
     private long compactedAfter;
@@ -97,7 +97,7 @@ final class Lookahead {
         return end.isEmpty() ? 0 : Math.max(0, end.get().value() - offset);
     }
 
-    /// The jobs from the cursor to the end of the log. Beyond the offers each offset counts as one.
+    /// Counts the jobs from the cursor to the log end. Each offset beyond the offered ones counts as one job.
     long unread(long cursor) {
         return records + recordsAfter(Math.max(cursor, next));
     }
@@ -212,7 +212,7 @@ final class Lookahead {
         lowRecords = Math.min(recordsTarget, fittingRecords) / 2;
         firstEnd = end.isEmpty() ? offer.end().value() : firstEnd;
         end = Optional.of(offer.end());
-        // An offer without progress before the end means an open transaction, which may last long.
+        // An empty offer below the high watermark means an open transaction, which may last long.
         expected = next < offer.end().value()
                 && (demand.recordsMax() == 0 || offer.next().isAfter(offer.from()));
         inFlight = Optional.empty();
@@ -247,7 +247,7 @@ final class Lookahead {
         return kept.count() == run.count();
     }
 
-    /// The unused records of the first run; only one of them if they have keys. There must be a run.
+    /// Returns the first run's unused records, or only the first of them if they have keys. A run must exist.
     Slot.Span first(Source source) {
         var run = runs.getFirst();
         boolean hasKeys = !run.keyHashes().isEmpty();

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 
-/// The pages of one queue. Each change passes here, which keeps the log and all indexes in step.
+/// The pages of one queue. All changes go through this class, which keeps the log and the indexes consistent.
 final class Pages {
     static final long TIMESTAMP_SPREAD_MILLIS_MIN = 10_000;
 
@@ -23,9 +23,9 @@ final class Pages {
     private final KeyLines keys;
     private final BitSet numbers = new BitSet();
     private final NavigableSet<Parked> timed = new TreeSet<>(Parked.BY_DUE_TIME);
-    /// The pages whose jobs go to a mover and not to a worker, by number. They take turns.
+    /// The pages of dying jobs, which go to a mover instead of a worker, by number. They are served round-robin.
     private final SequencedMap<Integer, Parked> doomed = new LinkedHashMap<>();
-    /// The page that takes further jobs without a key.
+    /// For each kind, the page to which further jobs without a key are added.
     private final Map<Kind, Parked> latest = new HashMap<>();
 
     private long jobs;
@@ -57,7 +57,7 @@ final class Pages {
         return jobs;
     }
 
-    /// The parked jobs that a worker has begun, without the dying ones.
+    /// Returns the number of parked jobs that were delivered before and are not dying.
     long retries() {
         return retries;
     }
@@ -114,7 +114,7 @@ final class Pages {
         return Math.max(0, wallMillis - Math.max(0, slot.span().timestampMillis()));
     }
 
-    /// Ends the wait of a page.
+    /// Makes the jobs of a page ready, ending their backoff.
     void wake(Parked parked, Changes changes) {
         replace(parked, new Parked(parked.page().in(Slot.READY), parked.source(), changes.nowMillis()), changes);
     }
@@ -132,7 +132,7 @@ final class Pages {
         return parked.offsets().count() - rest.count();
     }
 
-    /// Removes the jobs from an offset on, which an earlier record has made void. A load completes this.
+    /// Removes the jobs from an offset on, which an earlier record has invalidated. After a crash, replay finishes it.
     void removeVoid(Source source, long from, Changes changes) {
         for (var parked : source.pages().between(from, Long.MAX_VALUE)) {
             remove(parked, from, Long.MAX_VALUE, changes);
@@ -197,7 +197,7 @@ final class Pages {
         return queue.settling().mustDie(parked.first()) || (parked.isDying() && !parked.isWaiting());
     }
 
-    /// @param isFree whether no other job has the page's key before it
+    /// @param isFree whether no earlier job with the same key blocks the page
     private void setFree(Parked parked, boolean isFree) {
         boolean isReady = isFree && !parked.isWaiting() && !doomed.containsKey(parked.number());
         parked.source().pages().setReady(parked, isReady);

@@ -9,7 +9,7 @@ import java.util.List;
 /// A few waiting jobs keep their slots and their exact times. Once there are more, all are parked, with their due times
 /// rounded up so that they can share pages. A job for which the pages have no room keeps its slot.
 final class Parking {
-    /// A parked job is late by at most this part of its wait.
+    /// Rounding delays a parked job by at most its wait divided by this number.
     private static final int STEPS_PER_WAIT = 16;
 
     private static final int ROOM_PER_WAITING_JOB = 8;
@@ -48,8 +48,8 @@ final class Parking {
         releaseDoomed(changes);
     }
 
-    /// Parks the blocked jobs of feature level 3. It goes backwards, so that a key's slots precede its pages after
-    /// each part.
+    /// Parks the blocked jobs that feature level 3 kept in slots. It begins with the last job, so that a key's slots
+    /// precede its pages even if later record batches are lost.
     private void parkBlocked(Source source, Changes changes) {
         for (var open : source.slots().reversed()) {
             if (source.hasKeyBefore(open.span()) && open.slot().lastLease() == 0) {
@@ -83,7 +83,7 @@ final class Parking {
         changes.mayEndPart();
     }
 
-    /// Gives dying jobs to the movers, and applies a lowered limit of attempts. Half of the room is left for workers.
+    /// Reopens dying jobs for the movers, and applies a lowered limit of attempts. Workers keep half of the capacity.
     private void releaseDoomed(Changes changes) {
         for (var next = queue.pages().nextDoomed();
                 next.isPresent();
@@ -140,7 +140,7 @@ final class Parking {
                     queue.pages().wake(parked, changes);
                 } else {
                     queue.pages().remove(parked, from, to, changes);
-                    // Single jobs share a page, which goes before all other retries.
+                    // Jobs that are woken individually share one page, which is served before all other retries.
                     queue.pages().add(source, parked.first().in(Slot.READY), woken, Long.MIN_VALUE, true, changes);
                 }
                 jobs += woken.count();

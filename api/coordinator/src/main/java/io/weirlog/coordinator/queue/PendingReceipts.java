@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// Receipts that are settled by transactions (Q9).
 ///
-/// The last ended transaction of each producer is remembered. A late hold would otherwise stay pending for ever.
+/// The last ended transaction of each producer is remembered. A late `Hold` would otherwise stay pending for ever.
 final class PendingReceipts {
     private static final int ENDED_BYTES = 160;
     private static final int ENDED_MIN = 64;
@@ -120,7 +120,7 @@ final class PendingReceipts {
                                 QueueError.RECEIPT_PENDING, job + " is pending in another transaction: try again"));
     }
 
-    /// Ends a transaction. The end is remembered last: if some records are lost, it is repeated for the rest.
+    /// Ends a transaction. The end is written last, so that a retry finishes the work if some records are lost.
     ///
     /// @param changed receives each queue that had pending records of the producer
     QueueReply end(QueueRequest.EndTransaction end, Consumer<WorkQueue> changed, Changes changes) {

@@ -101,17 +101,18 @@ final class QueueMemory {
         return Math.max(0, RECORDS_MIN - slots.records()) + bytes / RECORD_BYTES;
     }
 
-    /// The part of [#roomRecords] that must stay free for the size of the pages.
+    /// The part of [#roomRecords] that stays reserved, in proportion to the memory that the pages use.
     long keptFreeRecords() {
         return pageBytes / PAGE_BYTES_PER_FREE / RECORD_BYTES;
     }
 
-    /// A page is smaller than the slot that it replaces, so parking goes on well after new jobs have stopped.
+    /// Whether jobs may be parked. A page is smaller than the slot that it replaces, so parking is still allowed well
+    /// after the queue has stopped opening new jobs.
     boolean admitsParking() {
         return growthBytes(pageBytes, 2 * PAGE_BYTES_PER_FREE) > 0;
     }
 
-    /// The room for jobs that the source's cursor passes without a lease.
+    /// Returns the memory available for jobs that the source parks without leasing them first.
     long pageRoomBytes(Source source) {
         return Math.min(
                 growthBytes(pageBytes, PAGE_BYTES_PER_FREE),
@@ -141,7 +142,7 @@ final class QueueMemory {
         return Math.max(0, shares.shareOf(user) / 8 * eighths - (shares.heldBy(user) + bytes() - chargedBytes));
     }
 
-    /// Reports the changes since the last call. Once for each step is enough, and cheaper than once for each slot.
+    /// Charges the user for the change in size since the last call. One call per step is cheaper than one per slot.
     void charge() {
         shares.add(user, bytes() - chargedBytes);
         chargedBytes = bytes();

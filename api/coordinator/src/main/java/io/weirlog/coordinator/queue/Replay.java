@@ -67,7 +67,7 @@ final class Replay {
         }
     }
 
-    /// The newest metadata with which a queue was written.
+    /// Returns the highest metadata index that any stored queue refers to.
     long metadataIndex() {
         return stored.values().stream()
                 .flatMap(queue -> queue.meta.stream())
@@ -112,7 +112,7 @@ final class Replay {
         return queue.source(span.partition()).filter(source -> source.cursor().generation() == span.generation());
     }
 
-    /// Returns false if the page is void. An interrupted truncation may have left jobs after the cursor in it.
+    /// Returns false if the page is obsolete. An interrupted truncation may have left it with jobs beyond the cursor.
     private static boolean restore(WorkQueue queue, Page page, Changes changes) {
         var source = sourceOf(queue, page.first().span());
         if (source.isPresent()) {
@@ -126,7 +126,7 @@ final class Replay {
         return source.isPresent();
     }
 
-    /// Returns false if the slot is void.
+    /// Restores a slot, or returns false if it is obsolete.
     ///
     /// Slots overlap only in the log of a replica that was elected uncleanly while it copied compacted records.
     /// They are cut to fit, because a failed load would stop all queues of the partition for good.
@@ -142,7 +142,7 @@ final class Replay {
         if (from >= to) {
             return false;
         }
-        // The new span shares the source's partition; each decoded record has a copy of its own.
+        // Reuse the source's partition object to save memory: each decoded record has its own copy.
         var fitted = slot.with(
                 slot.number(),
                 new Slot.Span(

@@ -5,7 +5,7 @@ import io.weirlog.coordinator.queue.message.QueueSettings;
 /// The small decisions on which the invariants depend. Tests override them one at a time with known bugs, which the
 /// simulator must find.
 class Rules {
-    /// Q10: a large change is cut into parts of about this many records, and a load must cope with each cut.
+    /// Q10: a large change is split into batches of about this many records, and a replay may end after any of them.
     int partRecordsTarget() {
         return 500;
     }

@@ -19,8 +19,8 @@ import java.util.OptionalLong;
 ///
 /// It visits the sources by priority. In each it takes retries first, and then new jobs.
 final class Selection {
-    /// When retries have filled this many takes in a row, each supply in turn goes first. Jobs that keep failing would
-    /// otherwise starve all later ones.
+    /// When retries have filled this many takes in a row, each [Supply] in turn goes first. Jobs that keep failing
+    /// would otherwise starve all later ones.
     private static final int CROWDED_TAKES_MAX = 16;
 
     private static final List<Supply> SUPPLIES = List.of(Supply.values());
@@ -36,7 +36,7 @@ final class Selection {
     private final Slot.Lease lease;
     private final Changes changes;
     private final List<LeasedRange> ranges = new ArrayList<>();
-    /// The value is empty for a topic that has not grown.
+    /// The read order of each topic's partitions; empty for a topic that has not gained partitions.
     private final Map<TopicId, Optional<Growths.Merge>> merges = new HashMap<>();
 
     private long jobsLeft;
@@ -168,7 +168,7 @@ final class Selection {
         // later ones.
         boolean serves = mayServe(source) && roomIn(source) > 0;
         if (queue.hasControls() && (!serves || queue.pages().keys().blocks(first.keyHash(), source))) {
-            // A kick's end and the order after a growth are known only for the first run.
+            // Stop after the first run: a kick's end and the order of a grown topic are known only that far.
             long jobsMax = source.ofDeadTopic() || queue.growths().concerns(source)
                     ? Math.min(source.lookahead().firstRun().end().value() - first.start(), passable(source))
                     : Long.MAX_VALUE;

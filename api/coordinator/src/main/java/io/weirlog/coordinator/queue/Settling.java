@@ -27,8 +27,8 @@ final class Settling {
 
     /// Returns one outcome for each settlement.
     ///
-    /// @param repeated whether these settlements were applied before. Those of a holder are then left out: they
-    ///     could hit its next lease of the same records.
+    /// @param repeated whether these settlements were applied before. Those with a [Claim.Holder] are then skipped,
+    ///     because they could affect the holder's next lease of the same records.
     List<Outcome> settle(List<Settlement> settlements, boolean repeated, Changes changes) {
         var outcomes = new ArrayList<Outcome>(settlements.size());
         for (var adjacent : groupAdjacent(settlements)) {
@@ -60,7 +60,7 @@ final class Settling {
         return outcome;
     }
 
-    /// Splits a list where a settlement does not continue the one before it.
+    /// Splits the list into runs of adjacent settlements.
     static List<List<Settlement>> groupAdjacent(List<Settlement> settlements) {
         var groups = new ArrayList<List<Settlement>>();
         int from = 0;
@@ -152,15 +152,15 @@ final class Settling {
         return finished && !endsParkedJob(settlement) ? Outcome.ALREADY_SETTLED : Outcome.STALE;
     }
 
-    /// A parked job has no slot, but will run again (Q2). Its page has no lease numbers, so a retry counts as a
-    /// repeated one.
+    /// Whether the settlement would finish a parked job. It is stale then, because the job will run again (Q2). A
+    /// `Retry` counts as already settled instead, because a page keeps no lease numbers to check it against.
     private boolean endsParkedJob(Settlement settlement) {
         var pages = queue.source(settlement.partition()).orElseThrow().pages();
         return (settlement.verdict() instanceof Verdict.Done || settlement.verdict() instanceof Verdict.Bury)
                 && pages.jobsBetween(settlement.start().value(), settlement.end()) > 0;
     }
 
-    /// Applies a verdict to a whole slot whose lease counts.
+    /// Applies a verdict to a whole slot whose lease is valid.
     void apply(OpenSlot open, Verdict verdict, Changes changes) {
         var lease = open.lease();
         var slot = open.slot().resumed(lease);
@@ -189,7 +189,7 @@ final class Settling {
             }
             case Verdict.Extend(var wished, var _) -> {
                 long millis = wished.orElse(lease.millis());
-                // Only a longer time is stored: a new coordinator starts the stored time again.
+                // Store the duration only if it has grown. A new coordinator restarts the lease with it.
                 var longest = lease.lastingAtLeast(millis);
                 queue.slots()
                         .replace(
@@ -226,7 +226,7 @@ final class Settling {
                 .orElse(Attempts.backoffMillis(
                         queue.settings(), slot.attempts(), Attempts.jitterGroup(open), changes.wallMillis()));
         var state = millis == 0 ? Slot.READY : new Slot.Waiting(changes.wallMillis() + millis, millis);
-        // A letter that cannot be written must not hold up the jobs with its key.
+        // Drop the key, so that a dead letter that cannot be written does not block later jobs with that key.
         var span = open.lease().ofMover() && queue.hasControls() ? slot.span().keyed(Offer.Run.NO_KEY) : slot.span();
         release(
                 open,

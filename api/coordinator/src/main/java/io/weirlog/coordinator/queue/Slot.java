@@ -91,7 +91,7 @@ public record Slot(
 
     public record Leased() implements State {}
 
-    /// @param millis the whole wait, which bounds the rest of it if a new coordinator's clock is behind
+    /// @param millis the full backoff, which caps the remaining wait if a new coordinator's clock is behind
     public record Waiting(long dueWallMillis, long millis) implements State {}
 
     public record Pending(QueueRequest.Transaction transaction) implements State {}
@@ -128,7 +128,7 @@ public record Slot(
         return new Slot(number, span, state, attempts, lease, lastLease, death, count);
     }
 
-    /// Records that were never leased. They get their number when they are stored.
+    /// Creates a slot for records that were never leased. It gets its number when it is stored.
     static Slot unbegun(Span span) {
         return new Slot(0, span, READY, 0, Optional.empty(), 0, Optional.empty());
     }
@@ -173,7 +173,7 @@ public record Slot(
                 counted);
     }
 
-    /// Ends the lease, so that its receipts no longer count.
+    /// Ends the lease, which invalidates its receipts.
     Slot settled(State next, int countedAttempts) {
         return new Slot(number, span, next, countedAttempts, Optional.empty(), lastLease, death, crashes);
     }

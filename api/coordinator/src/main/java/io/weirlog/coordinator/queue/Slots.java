@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 
-/// The slots of one queue. Each change passes here, which keeps the log and all indexes in step.
+/// The slots of one queue. All changes go through this class, which keeps the log and the indexes consistent.
 final class Slots {
     private final String queue;
     private final BitSet numbers = new BitSet();
@@ -102,12 +102,12 @@ final class Slots {
         keyChanged.accept(open.span().keyHash());
     }
 
-    /// Opens records as ready.
+    /// Creates a ready slot for the records.
     OpenSlot open(Source source, Slot.Span span, Changes changes) {
         return open(source, Slot.unbegun(span), span, changes);
     }
 
-    /// Opens records in the state of `like`.
+    /// Creates a slot for the records, in the same state as `like`.
     OpenSlot open(Source source, Slot like, Slot.Span span, Changes changes) {
         var slot = like.with(freeNumber(), span);
         return add(new OpenSlot(slot, source, changes.nowMillis(), OptionalLong.empty()), changes);
@@ -124,7 +124,7 @@ final class Slots {
         return freeFrom;
     }
 
-    /// Writes a record only if the stored part differs.
+    /// Replaces a slot, and writes a record only if its persistent state has changed.
     void replace(OpenSlot old, OpenSlot changed, Changes changes) {
         index(old, false);
         index(changed, true);
@@ -136,8 +136,7 @@ final class Slots {
         }
     }
 
-    /// Returns a slot with those of its records that lie between the offsets. The others stay as they are, in other
-    /// slots.
+    /// Splits a slot, and returns the piece between the offsets. The other pieces keep their state in their own slots.
     OpenSlot carve(OpenSlot open, long fromOffset, long toOffset, Changes changes) {
         long from = Math.max(fromOffset, open.start());
         long to = Math.min(toOffset, open.end());
@@ -169,7 +168,7 @@ final class Slots {
         keyChanged.accept(former.span().keyHash());
     }
 
-    /// Frees slots that an earlier record has made void. A load frees those whose tombstones were lost.
+    /// Frees slots that an earlier record has invalidated. If their tombstones are lost, the next replay frees them.
     void freeVoid(List<OpenSlot> slots, Changes changes) {
         for (var open : slots) {
             free(open, changes);
@@ -204,7 +203,7 @@ final class Slots {
             }
             case Slot.Waiting _ -> {
                 timed.set(open, contained);
-                // A suspect is never parked, because the jobs of a page share their state and their deliveries.
+                // A job suspected of a crash is never parked: the jobs of a page share their state and deliveries.
                 if (!slot.isSuspect()) {
                     waiting.set(open, contained);
                     waitingRecords += count;

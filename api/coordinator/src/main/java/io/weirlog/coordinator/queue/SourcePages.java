@@ -6,7 +6,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// The pages of one partition, and the figures of their jobs. Only [Pages] changes them.
+/// The pages of one partition, and the counts of their jobs. Only [Pages] changes them.
 final class SourcePages {
     private final NavigableSet<Parked> all = new TreeSet<>(Parked.BY_START);
     private final NavigableSet<Parked> unblocked = new TreeSet<>(Parked.BY_START);

@@ -29,14 +29,14 @@ final class Subscriptions {
         configure(queue, List.of(), topics, Map.of(), changes);
     }
 
-    /// Fixes a relative time at the present moment.
+    /// Converts a relative start time into an absolute one.
     static Start absolute(Start start, Changes changes) {
         return start instanceof Start.Ago(var millis)
                 ? new Start.Time(Math.max(0, changes.wallMillis() - millis))
                 : start;
     }
 
-    /// Follows a change of the settings. It adds the cursors in the same part: a load would not know their start.
+    /// Applies changed settings. New cursors go into the same batch, because a replay could not derive their start.
     ///
     /// @param added the topics that are new in the settings, and whose memory the caller has admitted
     static void configure(
@@ -58,7 +58,7 @@ final class Subscriptions {
                     ? settings.topics().values().stream().max(Integer::compare).orElse(0)
                     : settings.topics().getOrDefault(name, 0);
             int partitionsBefore = queue.sourcesOf(topic.get().id()).size();
-            // An added partition was empty at first, so its deleted jobs count. A new topic may be a restored one.
+            // An added partition began at 0, so its deleted jobs count as gone. A new topic may be a restored one.
             var laterStart =
                     queue.hasControls() && !dead && partitionsBefore > 0 ? new Start.At(Offset.ZERO) : Start.EARLIEST;
             for (int number = 0; number < topic.get().partitions(); number++) {

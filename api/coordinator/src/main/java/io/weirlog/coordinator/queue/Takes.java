@@ -24,7 +24,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/// The takes of one queue: one waiting line, served in the order of arrival.
+/// The waiting takes of one queue, served in the order of arrival.
 final class Takes {
     /// Other queues and machines free memory without an event for this queue, so a queue without memory checks again.
     static final long MEMORY_CHECK_MILLIS = 250;
@@ -73,7 +73,7 @@ final class Takes {
         return lacksMemory ? Math.min(next, nowMillis + MEMORY_CHECK_MILLIS) : next;
     }
 
-    /// Puts a take in line; [#serve] follows in the same step.
+    /// Enqueues a take. The caller must call [#serve] in the same step.
     void take(RequestNumber number, QueueRequest.Take take, Changes changes) {
         var earlier = waiting.get(take.request());
         if (earlier == null && take.wish().waitMillis() > 0 && waiting.size() >= QueueLimits.WAITING_TAKES_MAX) {
@@ -103,7 +103,7 @@ final class Takes {
         }
     }
 
-    /// Answers with the leases of an earlier call. Their time begins again, because the worker may get them only now.
+    /// Answers a retried take with its earlier leases. They are restarted, because the worker may get them only now.
     private void repeat(Waiter waiter, List<OpenSlot> leased, Changes changes) {
         leased.sort(Comparator.comparing(OpenSlot::source, Source.SERVING_ORDER).thenComparingLong(OpenSlot::start));
         var ranges = new ArrayList<LeasedRange>();
@@ -156,7 +156,7 @@ final class Takes {
             } else if (waiter.take().wish().partitions().isEmpty()
                     && !waiter.take().wish().withoutSuspects()) {
                 if (limited.isEmpty()) {
-                    break; // No partition has a record for the takes behind it either.
+                    break; // No partition has a record for the later takes either.
                 }
                 unserved.add(limited.get());
             }

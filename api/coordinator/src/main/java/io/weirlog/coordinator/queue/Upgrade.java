@@ -24,8 +24,7 @@ final class Upgrade {
         queue.sources().forEach(source -> keepSuspects(queue, source, changes));
     }
 
-    /// Marks records as suspects if they ran alone and their last lease expired. Only an expired lease stays in its
-    /// slot.
+    /// Marks records as suspects if they ran alone and their last lease expired. Only expired leases stay in slots.
     private static void keepSuspects(WorkQueue queue, Source source, Changes changes) {
         for (var open : source.slots()) {
             var slot = open.slot();

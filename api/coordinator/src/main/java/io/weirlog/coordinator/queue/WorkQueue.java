@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The state of one queue, and the parts that decide about it.
+/// The state of one queue, and the components that act on it.
 final class WorkQueue {
     private final String name;
     private final Rules rules;
@@ -231,7 +231,7 @@ final class WorkQueue {
         memory.charge();
     }
 
-    /// When [#advance] has work; `Long.MAX_VALUE` for never.
+    /// Returns when [#advance] is next due, or `Long.MAX_VALUE` if never.
     long nextMillis(long nowMillis) {
         long next = Math.min(feed.nextMillis(), takes.nextMillis(nowMillis));
         next = Math.min(next, letters.nextMillis(nowMillis));

@@ -1,6 +1,5 @@
 package io.weirlog.coordinator.transaction;
 
-/// The cause that ended a transaction.
 public enum EndCause {
     /// The transaction's own producer ended it.
     PRODUCER,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Hands each ending transaction to the marker writer once. The next coordinator hands it out again if its markers are
 /// not all written.
 final class Endings {
-    /// Writes that may wait for the marker of one partition before new ones to it are refused.
+    /// New Writes to a partition are refused once this many are overdue, waiting for their marker there.
     static final int OVERDUE_WRITES_MAX = 8;
     /// Once this many Writes are overdue in total, a single overdue Write blocks new ones to its partition.
     static final int OVERDUE_WRITES_TOGETHER_MAX = 64;

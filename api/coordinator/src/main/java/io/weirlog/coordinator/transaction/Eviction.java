@@ -7,8 +7,8 @@ import java.util.Optional;
 /// Forgets entries of one kind when a user's share is used up.
 ///
 /// A user displaces only its own entries and those of users who hold more, so busy users converge on equal shares.
-/// Entries of an older version name no user, so any user displaces them, unless they are more valuable than its
-/// other choice.
+/// Entries of an older version name no user, so any user displaces them, unless they are more valuable than the entry
+/// it would otherwise evict.
 final class Eviction {
     private final Holdings holdings;
     private final MemoryShares shares;

@@ -4,7 +4,7 @@ package io.weirlog.coordinator.transaction;
 final class Footprints {
     /// The heap size of a producer that carries out Writes, without its partitions.
     static final long WRITER_BYTES = 512;
-    /// A partition of a transaction that is open or ending.
+    /// The heap size of one partition of an open or ending transaction.
     static final long PARTITION_BYTES = 112;
 
     private static final long ID_BYTES = 420;

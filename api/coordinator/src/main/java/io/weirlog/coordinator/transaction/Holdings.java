@@ -4,16 +4,16 @@ import io.weirlog.coordinator.MemoryShares;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/// One kind of state that is counted by user, and can be forgotten to make room.
+/// One kind of state whose memory is counted by user, and whose entries can be evicted.
 interface Holdings {
-    /// @param value compares entries of different users: forgetting the lower one does less harm
+    /// @param value ranks the entries of different users: evicting one with a lower value does less harm
     record Removal(TransactionRecord record, long value) {}
 
     MemoryShares shares();
 
-    /// The users who have entries that may become forgettable.
+    /// Returns the users whose entries may become evictable.
     SortedSet<String> users();
 
-    /// The record that forgets the user's least valuable entry; empty if none is safe to forget.
+    /// Returns the record that evicts the user's least valuable entry; empty if none is safe to evict.
     Optional<Removal> removal(String user, long wallMillis);
 }

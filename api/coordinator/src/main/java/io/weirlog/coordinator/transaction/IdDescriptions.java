@@ -2,7 +2,6 @@ package io.weirlog.coordinator.transaction;
 
 import java.util.OptionalLong;
 
-/// Describes the state of transactional ids.
 final class IdDescriptions {
     private final TransactionStore store;
 

@@ -25,8 +25,8 @@ public sealed interface Phase {
         }
     }
 
-    /// @param beganMillis since 1970
-    /// @param write the request that a broker carries out for a client; empty: the producer is a client
+    /// @param beganMillis the start of the transaction, in epoch milliseconds
+    /// @param write the Write that a broker carries out for a client; empty if a client is the producer
     record Open(long beganMillis, NavigableSet<TopicPartition> partitions, Optional<WriteKey> write) implements Phase {
         public Open {
             partitions = copyOf(partitions);

@@ -59,8 +59,7 @@ final class Producers {
                 .orElseGet(TransactionRefusals::noProducerId));
     }
 
-    /// Also accepts the producer of the last transaction, which may have missed the epoch bump, unless it was taken
-    /// over.
+    /// Also accepts the last transaction's producer, which may have missed the epoch bump, unless it was taken over.
     private static boolean isOwner(Producer owner, TransactionState state) {
         return owner.equals(state.producer())
                 || state.last()
@@ -95,7 +94,7 @@ final class Producers {
 
     private static TransactionReply take(
             TransactionRequest.Init init, TransactionState state, Producer next, Changes changes) {
-        // An id stays with its first user: another one could take over more than its share.
+        // An id stays charged to its first user. Otherwise a user could exceed its share by taking ids over.
         var user = state.user().equals(MemoryShares.UNKNOWN_USER) ? init.user() : state.user();
         changes.put(
                 init.id(),
@@ -195,7 +194,7 @@ final class Producers {
         if (TransactionRefusals.isByOthers(last.cause())) {
             return TransactionRefusals.aborted(end.id(), state, last);
         }
-        // A client that keeps its epoch may mean the next transaction, which it could not begin any more.
+        // A client that keeps its epoch may mean its next transaction, which it could not begin because it was fenced.
         return last.epochRises() || last.next().equals(state.producer())
                 ? TransactionRefusals.endedOtherwise(end.id(), last)
                 : TransactionRefusals.fenced(end.id(), state, end.producer());
@@ -252,7 +251,7 @@ final class Producers {
                 canWriteAs(state, release.producer())
                         || (state.producer().id() == producerId
                                 && open.partitions().contains(release.partition()));
-            // The id may have another producer id by now.
+            // Compare with the ending transaction: the transactional id may have a new producer id by now.
             case Phase.Ending ending ->
                 state.last().orElseThrow().producer().id() == producerId
                         && ending.partitions().contains(release.partition());

@@ -1,6 +1,6 @@
 package io.weirlog.coordinator.transaction;
 
-/// The bounds and times of transactions.
+/// The limits and timeouts of transactions.
 ///
 /// The memory has a fixed part for each kind of state, so that one kind never displaces another: 6/16 for transactional
 /// ids, 5/16 for the answers to Writes, 4/16 for the partitions of transactions in progress, and 1/16 for the producers
@@ -49,7 +49,8 @@ public record TransactionConfig(
         return memoryBytes / MEMORY_PARTS * 5;
     }
 
-    /// The machines of a broker lend each other this part, because one large transaction may need more than its own.
+    /// The memory for the partitions of transactions in progress. The machines of a broker pool it, because one large
+    /// transaction may need more than its machine's part.
     public long partitionBytesMax() {
         return memoryBytes / MEMORY_PARTS * 4;
     }

@@ -14,14 +14,14 @@ public enum TransactionError {
     ENDED_OTHERWISE,
     /// The markers of the previous transaction are not all written yet.
     ENDING,
-    /// Another request was written under the same id.
+    /// A different Write has already used the same request id.
     OTHER_REQUEST,
     INVALID_ID,
     INVALID_TIMEOUT,
     INVALID_REQUEST,
     /// The coordinator has not heard of the partition, or it is gone.
     UNKNOWN_PARTITION,
-    /// A bound of [TransactionConfig] would be passed.
+    /// The request would exceed a limit of [TransactionConfig].
     LIMIT_REACHED,
     /// The user's share of the memory is used up, and nothing is safe to forget yet.
     SHARE_FULL,

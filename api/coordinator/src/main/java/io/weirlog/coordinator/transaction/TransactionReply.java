@@ -7,7 +7,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The reply to a transaction request.
 public sealed interface TransactionReply {
     /// @param currentEpoch the producer's current epoch, present for `FENCED` and `ABORTED`
     record Refused(TransactionError reason, String message, Optional<Short> currentEpoch) implements TransactionReply {}

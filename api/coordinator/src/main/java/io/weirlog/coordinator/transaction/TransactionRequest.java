@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /// A request to the transaction state machine. It holds unvalidated client data, and is refused if they are invalid.
 public sealed interface TransactionRequest {
-    /// A request that may wait for the end of the transaction that is ending under its id.
+    /// A request that may wait until the markers of its id's ending transaction are written.
     sealed interface Patient extends TransactionRequest {
         TransactionalId id();
 
@@ -45,7 +45,7 @@ public sealed interface TransactionRequest {
     /// Asks whether a transaction of the producer is open in partitions.
     ///
     /// @param joins whether to add the partitions to the transaction, opening one if necessary
-    /// @param waitMillis how long to wait for the end of the transaction before it
+    /// @param waitMillis how long to wait for the previous transaction to complete
     record Confirm(
             TransactionalId id,
             Producer producer,
@@ -136,7 +136,7 @@ public sealed interface TransactionRequest {
 
     record Describe(TransactionalId id) implements TransactionRequest {}
 
-    /// @param after ids that come after this; empty text for all
+    /// @param after only greater ids are listed; an empty string lists all
     record ListIds(String after, int countMax) implements TransactionRequest {}
 
     /// Aborts the id's open transaction. The caller need not be its producer.
@@ -148,6 +148,6 @@ public sealed interface TransactionRequest {
     /// Asks whether the producer's transaction may be aborted in one partition alone, whatever its id.
     ///
     /// @param producer the producer, in the epoch of the transaction that is open in the partition
-    /// @param fences also end that epoch, if an id still has it
+    /// @param fences whether also to fence that producer epoch, if a transactional id still has it
     record Release(Producer producer, TopicPartition partition, boolean fences) implements TransactionRequest {}
 }

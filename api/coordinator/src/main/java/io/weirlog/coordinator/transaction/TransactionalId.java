@@ -7,7 +7,7 @@ public record TransactionalId(String value) implements Comparable<TransactionalI
     /// The prefix of the transactional ids that brokers use for Write requests ([Writes]).
     static final String WRITER_PREFIX = "__write-";
 
-    /// The producer that is made for this request if no other is idle.
+    /// Returns the id of the writer that is created for this request if no existing writer is idle.
     public static TransactionalId ofWriter(UUID request) {
         return new TransactionalId(WRITER_PREFIX + request);
     }

@@ -13,8 +13,8 @@ import java.util.UUID;
 
 /// The answers to committed Writes, by request and by user.
 ///
-/// A request that comes again after its answer is forgotten is written twice. So answers go only when memory is short,
-/// the oldest first, and a user's newest ones stay for as long as an attempt can last.
+/// A request that comes again after its answer is forgotten is written twice. So answers are evicted only when memory
+/// is short, the oldest first, and a user's newest ones stay for as long as an attempt can last.
 final class WriteHoldings implements Holdings {
     static final int NEWEST_KEPT = 64;
     static final long NEWEST_KEPT_MILLIS = 60_000;

@@ -44,7 +44,8 @@ final class Writes {
     ///
     /// @param user empty text if version 0.2.0 has stored the request
     private record Holder(String user, WriteKey key) {
-        /// A repetition may come with a login that the first attempt lacked, or the other way round.
+        /// Whether the caller may own this request. Either the first attempt or its retry may have come without a
+        /// login.
         boolean mayBe(String caller, WriteKey write) {
             return user.isEmpty()
                     || user.equals(caller)
@@ -72,7 +73,7 @@ final class Writes {
         return idsPerUser && isTaken ? own : write;
     }
 
-    /// Empty unless the user has committed a request under that id.
+    /// Returns the stored result; empty unless the user has committed a request with this request id.
     Optional<TransactionReply> find(TransactionRequest.FindWrite find) {
         return find(storedKey(find.write(), find.user(), find.idsPerUser()), find.write());
     }
@@ -87,7 +88,7 @@ final class Writes {
     /// An empty answer means that the request has to wait for the end of a transaction of `begin.id`.
     Optional<TransactionReply> begin(TransactionRequest.BeginWrite begin, Changes changes) {
         var write = storedKey(begin.write(), begin.user(), begin.idsPerUser());
-        // The commit must not fail for want of memory, so the user only needs to be below its share now.
+        // Check the user's memory share only now, because the commit must not fail for lack of memory.
         var answer = find(write, begin.write())
                 .or(() -> endings.refusal(begin.partitions()))
                 .or(() -> eviction.makeRoom(begin.user(), 1, changes));

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 /// A queue's settings and figures, for clients, metrics and `explain`.
 ///
 /// @param user the creator, who is charged `memoryBytes`
-/// @param hasControls whether the queue works at feature level 4 or later, and so keeps its books
+/// @param hasControls whether the queue works at feature level 4 or later, and so accounts for every job
 /// @param missingTopics topics of the settings that do not exist, the dead topic included
 /// @param totals include partitions that the queue no longer has
 /// @param deadLetters copied to the dead topic and not kicked

@@ -11,7 +11,7 @@ public enum QueueError {
     QUEUE_EXISTS,
     /// The user's share of the coordinator's memory is used up.
     MEMORY_EXHAUSTED,
-    /// A receipt no longer counts, so its transaction must abort.
+    /// A receipt is no longer valid, so its transaction must abort.
     STALE_RECEIPT,
     /// Another transaction holds a receipt's record; the caller tries again when that has ended.
     RECEIPT_PENDING,

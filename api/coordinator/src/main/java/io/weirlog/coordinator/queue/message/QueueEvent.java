@@ -11,7 +11,7 @@ public sealed interface QueueEvent {
     /// All records of the log have been replayed, and this coordinator is its leader.
     record Loaded(Moment now) implements QueueEvent {}
 
-    /// The cluster's topics. The machine ignores older ones than its records were made with.
+    /// Delivers the cluster's topics. Metadata older than those in the machine's records are ignored.
     record TopicsChanged(Moment now, Topics topics) implements QueueEvent {}
 
     /// The time of `QueueMachine.nextTickMillis` has come.

@@ -4,7 +4,7 @@ package io.weirlog.coordinator.queue.message;
 public final class QueueLimits {
     public static final int NAME_CHARS_MAX = 249;
     public static final int HOLDER_CHARS_MAX = 100;
-    /// A longer reason is cut.
+    /// The length at which a worker's reason is truncated.
     public static final int REASON_CHARS_MAX = 256;
     /// The length limit for all keys and values of a queue's labels together.
     public static final int LABEL_CHARS_MAX = 4096;
@@ -15,9 +15,9 @@ public final class QueueLimits {
     public static final int TOPICS_MAX = 1000;
     public static final int ATTEMPTS_MAX = 10_000;
     public static final int OPEN_MAX = 1_000_000;
-    /// A take that asks for more gets this many.
+    /// The most jobs that one take gets. A larger request is capped, not refused.
     public static final int JOBS_MAX = 10_000;
-    /// The limit applies to each queue separately.
+    /// The most takes that may wait in one queue.
     public static final int WAITING_TAKES_MAX = 10_000;
     /// The upper limit on a take's wait.
     public static final long WAIT_MILLIS_MAX = 300_000;
@@ -32,7 +32,7 @@ public final class QueueLimits {
         return 256;
     }
 
-    /// A `Page` takes no more jobs beyond this size of its offsets, because each change writes all of them.
+    /// The size of its encoded offsets at which a `Page` takes no more jobs, because each change rewrites them all.
     public static int pageBytesTarget() {
         return 512;
     }

@@ -12,7 +12,7 @@ public sealed interface QueueReply {
 
     record Described(QueueDescription queue) implements QueueReply {}
 
-    /// @param queues without holders and hot keys, which take a pass over the open records
+    /// @param queues the descriptions omit holders and hot keys, which would cost a pass over the open records
     record Listed(List<QueueDescription> queues, boolean hasMore) implements QueueReply {}
 
     /// @param count the dead letters that will be read again
@@ -24,7 +24,7 @@ public sealed interface QueueReply {
     /// @param outcomes one for each settlement
     /// @param ranges by priority, and ascending within a partition; empty if the wait ended without records
     /// @param expectsOffers whether a leader has yet to report records that may exist already
-    /// @param topics those of the queue, if the take ended because its rights name others
+    /// @param topics the queue's topics, if the take ended because its rights were checked for different ones
     record Taken(
             List<Settlement.Outcome> outcomes,
             List<LeasedRange> ranges,

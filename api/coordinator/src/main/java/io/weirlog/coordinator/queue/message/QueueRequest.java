@@ -172,7 +172,7 @@ public sealed interface QueueRequest {
     record SettleHeld(String queue, String holder, Optional<Set<TopicPartition>> partitions, Verdict verdict)
             implements ToQueue {}
 
-    /// Answers a demand of this very machine. Replies [QueueReply.Accepted].
+    /// Answers a demand that this machine instance has sent. Replies [QueueReply.Accepted].
     record Offered(Demand demand, Offer offer) implements QueueRequest {}
 
     /// Waits for dying records of any one queue, and leases them to a mover. Replies [QueueReply.Dying].

@@ -120,7 +120,7 @@ public final class RequestChecks {
         lease(settings.leaseMillis());
         within("the limit of attempts", settings.attemptsMax(), 1, QueueLimits.ATTEMPTS_MAX);
         if (settings.crashesMax() != 0) {
-            // The first crash may be the fault of another job of that worker.
+            // The minimum is 2, because the first crash may be the fault of another job of the same worker.
             within("the limit of crashes", settings.crashesMax(), 2, QueueLimits.ATTEMPTS_MAX);
         }
         within("the backoff in milliseconds", settings.backoffMillis(), 0, QueueLimits.RETRY_MILLIS_MAX);

@@ -5,15 +5,13 @@ import io.weirlog.common.TopicPartition;
 
 /// A verdict on `count` consecutive records. The machine joins adjacent settlements, so one for each receipt is cheap.
 ///
-/// With a [Claim.Holder] it applies to all of its records or to none. With a [Claim.Lease] it applies to those for
-/// which
-/// the lease counts.
+/// With a [Claim.Holder] it applies to all of its records or to none. With a [Claim.Lease] it applies to those whose
+/// lease is valid.
 public record Settlement(Claim claim, TopicPartition partition, Offset start, int count, Verdict verdict) {
-    /// The result of a settlement. If its records differ, the result is the last in this order.
+    /// The result of a settlement. If its records have different results, the one declared last applies.
     public enum Outcome {
         SETTLED,
-        /// Nothing changed: this lease has settled the record before, or the record is finished. A repeated call gets
-        /// this.
+        /// Nothing changed: this lease has already settled the record, as in a retried call, or the record is finished.
         ALREADY_SETTLED,
         /// Nothing changed: a transaction that has not ended holds the record.
         PENDING,

@@ -18,6 +18,6 @@ public sealed interface Start {
     /// The first record with this timestamp or a later one, or else the end.
     record Time(long wallMillis) implements Start {}
 
-    /// A [Time] before the moment at which it is applied. It never occurs in a [Demand].
+    /// A [Time] that lies `millis` before the moment at which it is applied. It never occurs in a [Demand].
     record Ago(long millis) implements Start {}
 }

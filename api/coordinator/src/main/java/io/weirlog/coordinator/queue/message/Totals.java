@@ -7,7 +7,7 @@ package io.weirlog.coordinator.queue.message;
 /// @param skipped offsets without a job, such as markers and aborted records
 /// @param retried attempts that a worker reported as failed
 /// @param expired attempts whose lease ran out
-/// @param goneBy the parts of `gone`. Records that went below feature level 4 are in none.
+/// @param goneBy `gone` by cause, without the records that were removed below feature level 4
 /// @param intake is zero below feature level 4
 public record Totals(
         long done, long dead, long gone, long skipped, long retried, long expired, GoneBy goneBy, Intake intake) {
@@ -53,7 +53,7 @@ public record Totals(
     public enum Kind {
         DONE,
         DEAD,
-        /// The reason is not stored below feature level 4.
+        /// Removed for an unknown cause, because causes are not stored below feature level 4.
         GONE,
         GONE_BY_RETENTION,
         GONE_BY_COMPACTION,
