@@ -24,12 +24,12 @@ public final class InternalTopicRules {
     /// A coordinator replays its whole log, so segments are small and tombstones expire early. A replica that would
     /// miss a tombstone copies the log again, and a coordinator reloads it.
     public static final Compaction OF_OFFSETS = new Compaction(32 << 20, 600_000);
-    /// Each Write leaves a tombstone.
+    /// This topic is compacted sooner, because each `Write` call leaves a tombstone in it.
     public static final Compaction OF_TRANSACTIONS = new Compaction(4 << 20, 60_000);
-    /// Each lease and each settlement rewrites a key.
+    /// This topic is compacted sooner, because each lease and each settlement of a job rewrites a key.
     public static final Compaction OF_QUEUES = new Compaction(8 << 20, 60_000);
 
-    /// Older versions created both topics with this size, and without `delete.retention.ms`.
+    /// Older versions created `__offsets` and `__transactions` with this size, and without `delete.retention.ms`.
     private static final String FORMER_SEGMENT_BYTES = Integer.toString(32 << 20);
 
     public static final int REPLICAS = 3;
@@ -94,7 +94,7 @@ public final class InternalTopicRules {
                         request, new TopicRef.ById(topic.id()), missing, Set.of()));
     }
 
-    /// The configs that a topic of an older version lacks. An operator's values stay.
+    /// Returns the compaction configs that a topic of an older version lacks. Values that an operator set are kept.
     private static Map<String, String> compactionUpgrade(TopicImage topic) {
         var isOlder =
                 topic.name().equals(InternalTopics.OFFSETS) || topic.name().equals(InternalTopics.TRANSACTIONS);

@@ -27,7 +27,6 @@ public final class InternalTopics {
         return ReservedTopics.contains(topic);
     }
 
-    /// @param featureLevel the cluster's feature level
     public static boolean isInternal(String topic, int featureLevel) {
         return switch (topic) {
             case OFFSETS -> true;

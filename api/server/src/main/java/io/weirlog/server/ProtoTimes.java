@@ -44,7 +44,7 @@ public final class ProtoTimes {
                 .build();
     }
 
-    /// @throws java.time.DateTimeException if it is beyond the range of [Instant]
+    /// @throws java.time.DateTimeException if the time is beyond the range of [Instant]
     public static Instant instant(Timestamp timestamp) {
         return Instant.ofEpochSecond(timestamp.getSeconds(), timestamp.getNanos());
     }

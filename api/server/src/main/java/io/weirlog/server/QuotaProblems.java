@@ -9,7 +9,7 @@ import java.util.Map;
 
 /// The errors for requests that a capacity quota has no room for. Each names the quota, its use and the remedy.
 public final class QuotaProblems {
-    /// Brokers exchange their stored bytes this often.
+    /// The retry delay equals the interval at which brokers tell each other how many bytes they store.
     private static final long RETRY_MILLIS = 1_000;
 
     private QuotaProblems() {}

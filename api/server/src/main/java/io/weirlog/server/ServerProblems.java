@@ -167,7 +167,7 @@ public final class ServerProblems {
         return Problems.retryAfterMillis(opening(topic, partition), EPOCH_RETRY_MILLIS);
     }
 
-    /// The broker that leads a partition could not be asked.
+    /// Returns the error for a partition leader that could not be reached or did not answer.
     public static Problem leaderSilent(BrokerId leader, String cause) {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,
@@ -181,7 +181,7 @@ public final class ServerProblems {
         return Problems.problem(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_WOULD_LOSE_RECORDS, message);
     }
 
-    /// No leader is elected uncleanly before the logs of all replicas in service have been compared.
+    /// Returns the error for an unclean election that is refused until all unfenced replicas report their log ends.
     public static Problem silentReplicas(List<BrokerId> silent) {
         return retryable(Problems.problem(
                 Status.Code.UNAVAILABLE,

@@ -30,7 +30,7 @@ public final class Uuids {
                 : Optional.empty();
     }
 
-    /// Empty if there can be no such partition.
+    /// Returns empty if the topic id or the partition number is invalid.
     public static Optional<TopicPartition> partition(ByteString topicId, int number) {
         return number < 0 ? Optional.empty() : uuid(topicId).map(id -> new TopicPartition(new TopicId(id), number));
     }

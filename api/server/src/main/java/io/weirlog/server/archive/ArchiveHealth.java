@@ -12,7 +12,7 @@ import java.util.Optional;
 /// @param retentionFailure why the store has not confirmed the records that this replica wants to delete
 /// @param ageMillis the time since the last verification, or since this broker began to lead; 0 on a follower
 /// @param verified whether this broker leads, and the age counts from a verification
-/// @param givenUpRecords the number of offsets in gaps
+/// @param givenUpRecords the number of offsets whose loss an operator has accepted
 /// @param settled false while a suspected loss or a repair is pending
 public record ArchiveHealth(
         TopicPartition partition,

@@ -68,7 +68,7 @@ public final class ArchiveSweeper {
             return 0;
         }
         forgetDeletedTopics(floor, current);
-        // The floor's heads would suffice, unless the controllers were restored from an older copy.
+        // The current heads are protected too, in case the controllers were restored from an older copy.
         var sweep = new Sweep(
                 List.of(Heads.of(floor), Heads.of(current)), Recovered.of(current), new SharedObjects(floor, current));
         var swept = floor.state().archives().sweptPrefixes().stream()
@@ -83,8 +83,8 @@ public final class ArchiveSweeper {
         return sweep.deleted;
     }
 
-    /// Removes the topics deleted before the floor from the metadata. Their objects are swept once the floor no longer
-    /// lists them. The next sweep retries a failed proposal.
+    /// Removes from the metadata the topics deleted before `floor`, the oldest kept checkpoint. Their objects are swept
+    /// once that checkpoint no longer lists them. The next sweep retries a failed proposal.
     private void forgetDeletedTopics(MetadataImage floor, MetadataImage current) {
         if (current.state().archives().deleted().stream().anyMatch(one -> one.index() <= floor.index())) {
             var id =
@@ -139,7 +139,7 @@ public final class ArchiveSweeper {
     }
 
     /// Guards the objects of one partition that other clusters or histories need. A sweep can take hours, so it reads
-    /// the marks anew before its first deletion in each partition.
+    /// their [UseMarks] again before its first deletion in each partition.
     private final class Protection {
         private final String prefix;
         private final List<String> swept;
@@ -183,7 +183,7 @@ public final class ArchiveSweeper {
             this.roots = roots;
         }
 
-        /// @param swept the folders that this cluster sweeps; their clusters' marks are ignored
+        /// @param swept the folders that this cluster sweeps; the [UseMarks] of their clusters are ignored
         void cluster(String prefix, boolean isOwn, List<String> swept) throws IOException {
             var source = Manifest.Source.of(store);
             var marks = new UseMarks(store, prefix).probe(swept);

@@ -115,7 +115,7 @@ public final class ArchiveUploader {
     /// @param end the leader's log end offset
     public record Flushing(TopicPartition partition, Offset end, Optional<String> obstacle) {}
 
-    /// Makes all records of these partitions due, and reports those that this broker uploads. Thread-safe.
+    /// Uploads these partitions without the usual wait, and reports those that this broker uploads. Thread-safe.
     public CompletableFuture<List<Flushing>> flush(List<TopicPartition> partitions) {
         try {
             return CompletableFuture.supplyAsync(() -> flushAll(partitions), owner);

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 final class LocalCopyGuard implements ArchiveGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopyGuard.class);
 
-    /// How long a successful check stays valid. The replica is woken immediately, so this only has to cover a busy
-    /// disk.
+    /// How long a successful check stays valid. The replica is woken at once, so only a busy disk can delay it.
     private static final long VALID_MILLIS = 10_000;
 
     /// The approximate number of full objects per check. The limit gives other partitions a turn, and bounds the work
@@ -45,8 +44,7 @@ final class LocalCopyGuard implements ArchiveGuard {
     private final Executor workers;
     private final Map<TopicPartition, Confirmation> confirmations = new ConcurrentHashMap<>();
 
-    /// The pending deletion requests. Each is queued, being checked or delayed. Only the owner thread uses these
-    /// fields.
+    /// The pending deletion requests: queued, being checked or delayed. Only the owner thread uses these fields.
     private final Map<TopicPartition, Question> questions = new HashMap<>();
 
     private final SequencedMap<TopicPartition, Integer> waitingWithFailures = new LinkedHashMap<>();
@@ -144,8 +142,7 @@ final class LocalCopyGuard implements ArchiveGuard {
         double share = Math.min(1, (double) STEP_OBJECTS * setup.uploads().roundBytes() / head.sizeBytes());
         long stepOffsets =
                 1 + (long) (share * (head.end().value() - head.start().value()));
-        // Each step rereads the footers of all objects whose local copy still exists. Growing steps keep that work
-        // linear.
+        // Each step rereads the footers of all objects with a local copy. Growing steps keep that work linear.
         stepOffsets = Math.max(stepOffsets, (readEnd.value() - wanted.from().value()) / 3);
         long stepEnd = Math.max(readEnd.value(), head.start().value()) + stepOffsets;
         var offsets = OffsetRange.of(wanted.from().value(), Math.min(wanted.to().value(), stepEnd));

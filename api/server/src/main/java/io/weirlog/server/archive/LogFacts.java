@@ -28,7 +28,7 @@ record LogFacts(
     /// @param firstEpoch the leader epoch at the log's start
     record Backup(long logBytes, Offset droppedDeletesEnd, Optional<LeaderEpoch> firstEpoch) {}
 
-    /// Reads no file.
+    /// Collects the facts from memory, without reading a file.
     static LogFacts of(
             PartitionView.Leading view,
             Optional<ArchiveHead> head,

@@ -18,14 +18,14 @@ public final class Provenances {
         var archiveIds = Stream.concat(
                         Stream.of(topic.archive().id()), origin.stream().flatMap(known -> known.folders().stream()))
                 .toList();
-        // A compacted topic is restored as a copy, and its source's folder may hold several backups.
+        // A compacted topic is restored by copying, so ignore its source's folder, which may hold several backups.
         var restore = origin.filter(
                         _ -> !TopicConfigs.effective(topic.configs()).isCompacted())
                 .map(known -> new Provenance.Restore(
                         ArchiveKey.partitionFolder(
                                 known.backup(), known.folders().getFirst(), partition),
                         known.end(partition)));
-        // A replica that has copied a gap of a compacted log lacks the epochs within it.
+        // Compacted logs supply no epochs: a replica that copied across a gap lacks the leader epochs within it.
         return new Provenance(
                 archiveIds,
                 restore,

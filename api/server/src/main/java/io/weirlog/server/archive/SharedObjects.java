@@ -39,8 +39,8 @@ final class SharedObjects {
         }
     }
 
-    /// Returns whether a topic was restored from this folder after the floor. The checkpoints since then may name
-    /// objects that neither the floor nor the current metadata name.
+    /// Returns whether a topic was restored from this folder after the oldest kept checkpoint. Later checkpoints may
+    /// then refer to objects that neither that checkpoint nor the current metadata refer to.
     boolean isPinned(String archiveId) {
         return pinned.contains(archiveId);
     }

@@ -7,7 +7,7 @@ import io.weirlog.server.config.ArchiveConfig;
 
 /// The sizes and times of uploads.
 ///
-/// @param intervalMillis how long a decided record waits for its round, unless `roundBytes` are waiting
+/// @param intervalMillis how long a stable record waits for its upload, unless `roundBytes` are waiting
 /// @param pageEntries the number of objects in a page of a manifest
 /// @param roundsMax how many rounds a broker runs at once
 public record UploadConfig(

@@ -27,7 +27,7 @@ final class UploadMachine {
     /// @param base the committed head, or an empty one of its version if a backup is uploaded anew
     record Round(ArchiveHead base) implements Work {}
 
-    /// @param millis of a monotonic clock
+    /// @param millis the time on a monotonic clock
     record Now(long millis, long wallMillis, long metadataIndex) {}
 
     /// The records from `offset` on were committed after `millis`.
@@ -103,7 +103,7 @@ final class UploadMachine {
     private Optional<Work> nextOfBackup(
             ArchiveHead head, ArchiveHead empty, LogFacts log, LogFacts.Backup backup, Now now) {
         if (log.highWatermark().isBefore(log.epochStart()) || log.stable().isBefore(backup.droppedDeletesEnd())) {
-            // A backup of the part that is known to be committed could replace a more complete one.
+            // Wait: a backup of only the records known to be committed could replace a more complete backup.
             return Optional.empty();
         }
         if (head.contents().isEmpty()) {
@@ -163,7 +163,7 @@ final class UploadMachine {
         return head.end().isBefore(flushEnd);
     }
 
-    /// Makes the records before `end` due as soon as they are decided.
+    /// Makes the records before `end` due for upload as soon as they are below the last stable offset.
     void flush(Offset end, Now now) {
         flushEnd = end;
         retryMillis = Math.min(retryMillis, now.millis() + FLUSH_RETRY_MILLIS);
@@ -193,7 +193,7 @@ final class UploadMachine {
         }
     }
 
-    /// The records of former leaders may have waited since the last round. Frequent elections must not starve them.
+    /// Returns how long records may have waited under former leaders, so that frequent elections cannot starve uploads.
     private long inheritedMillis(Optional<ArchiveHead> head, Now now) {
         return head.flatMap(ArchiveHead::contents)
                 .map(contents -> Math.clamp(now.wallMillis() - contents.writtenMillis(), 0, config.intervalMillis()))
@@ -226,7 +226,7 @@ final class UploadMachine {
         retryMillis = now.millis() + delayMillis;
     }
 
-    /// The commit has no answer, and will be proposed again.
+    /// Records that the proposal of the new head got no answer. It will be proposed again.
     void stalled(String cause) {
         failure = Optional.of(cause);
     }

@@ -35,8 +35,7 @@ final class UploadRound {
     private Manifest manifest = Manifest.EMPTY;
     private Offset end;
 
-    /// Tombstones dropped before this offset do not matter, because a new backup has none of the values that they
-    /// deleted.
+    /// Tombstones dropped before this offset do not matter: a new backup has none of the values that they deleted.
     private Offset harmlessDeletesEnd = Offset.ZERO;
 
     UploadRound(UploadConfig config, ArchiveUploader.Ports ports, Target target, ArchiveHead base) {

@@ -32,12 +32,11 @@ final class VerifyMachine {
     /// A request waits for this many rounds, about a minute, for a compacted topic's new backup or a follower's repair.
     private static final int REQUEST_WAIT_ROUNDS = 9;
 
-    /// How long uploads wait before they skip a hole. Meanwhile the objects may reappear, or a follower may repair
-    /// them.
+    /// How long uploads wait before they skip lost objects, which may reappear or be repaired by a follower meanwhile.
     private static final long HOLE_WAIT_MILLIS = 600_000;
 
     /// @param suspects offsets whose objects are read in full
-    /// @param isolates whether a manifest is written around the holes that remain
+    /// @param isolates whether a new manifest is written although some of its lost parts cannot be rebuilt
     /// @param consent the lost records that an operator gives up
     record Task(
             ArchiveHead head,
@@ -151,7 +150,7 @@ final class VerifyMachine {
         boolean repairs = !found.isEmpty() && (leads || fruitlessRounds >= FOLLOWER_WAIT_ROUNDS);
         busy = true;
         doubted = false;
-        // A backup is renewed only while the head with the loss is current.
+        // Pause uploads, because a damaged backup is uploaded again only while its head is the current one.
         pausesUploads |= repairs && compacted && head.orElseThrow().version() != renewalVersion;
         boolean isolates = leads && repairs && nowMillis - lossStartMillis >= HOLE_WAIT_MILLIS;
         return new Task(head.orElseThrow(), List.copyOf(suspects), repairs, isolates, consent.filter(_ -> leads));
@@ -243,7 +242,7 @@ final class VerifyMachine {
         return found.stream().anyMatch(loss -> loss.offsets().overlaps(offsets));
     }
 
-    /// Whether a repair may need the local copy of these offsets. The extent of a suspect's object is not known yet.
+    /// Whether a repair may need the local copy of these offsets. A suspected object's offset range is not known yet.
     boolean needs(OffsetRange offsets) {
         return isLost(offsets) || suspects.stream().anyMatch(offset -> !isLost(OffsetRange.at(offset)));
     }

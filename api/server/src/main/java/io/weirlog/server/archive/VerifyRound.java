@@ -128,7 +128,7 @@ final class VerifyRound {
             mendable.forEach(this::leave);
             return Optional.empty();
         }
-        // A rebuilt part may have other objects than the comparison saw. The next round checks those.
+        // Skip losses in rebuilt parts of the manifest, which may list other objects now. The next round checks them.
         var losses = Stream.concat(
                         holes.stream().filter(hole -> !lasting.contains(hole)),
                         mendable.stream()
@@ -147,7 +147,7 @@ final class VerifyRound {
         return Stream.concat(draft.holes().stream(), draft.unread().stream()).toList();
     }
 
-    /// Returns whether any loss was mended.
+    /// Returns whether any loss was repaired.
     ///
     /// @param listed the losses whose objects can stay in the manifest
     private boolean mendAll(ManifestDraft draft, List<Loss> losses, List<Loss> listed) throws IOException {
@@ -157,7 +157,7 @@ final class VerifyRound {
                 mend(draft, loss);
                 changed = true;
             } catch (IOException e) {
-                // A damaged local copy concerns only its own object. A hole must not be written as a gap.
+                // A damaged local copy fails only its own object, unless the manifest would be left with a gap.
                 if (e instanceof StoreException || Loss.isCause(e) || !listed.contains(loss) || isOvertaken()) {
                     throw e;
                 }

@@ -65,7 +65,7 @@ final class ArchiveSettings {
                         value(settings, ConfigKeys.ARCHIVE_READ_THREADS)));
     }
 
-    /// A start empties the cache, so it gets a directory of its own below the configured one.
+    /// The cache is emptied at each start, so it gets a directory of its own below the configured one.
     private static Path cacheDir(Map<String, Setting> settings) {
         return optional(settings, ConfigKeys.ARCHIVE_CACHE_DIR)
                 .orElseGet(() -> value(settings, ConfigKeys.DATA_DIR))

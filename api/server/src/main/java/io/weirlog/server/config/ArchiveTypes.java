@@ -57,7 +57,7 @@ final class ArchiveTypes {
         return matching("the id, alias or ARN of a key", "[!-~]{1,2048}");
     }
 
-    /// Services have their own names for classes, so only Amazon's two offline classes are refused.
+    /// Each object store has its own storage class names, so only Amazon's two offline classes are refused.
     static ConfigType<String> storageClass() {
         return matching(
                 "a class that can be read directly, such as STANDARD_IA",

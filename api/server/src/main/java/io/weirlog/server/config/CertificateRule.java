@@ -25,7 +25,7 @@ public record CertificateRule(Pattern subject, String user, String letters) {
 
     private static final CertificateRule DEFAULT = new CertificateRule(Pattern.compile("(?s).*"), "$0", "");
 
-    /// @throws IllegalArgumentException if they are malformed
+    /// @throws IllegalArgumentException if the rules are malformed
     public static List<CertificateRule> parseAll(String text) {
         var rules = new ArrayList<CertificateRule>();
         var found = RULE.matcher(text);

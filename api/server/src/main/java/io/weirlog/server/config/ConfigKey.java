@@ -8,12 +8,12 @@ import java.util.Optional;
 /// @param defaultText the default as a user would write it; absent if the key may stay unset
 /// @param doc a one-line description for users
 public record ConfigKey<T>(String name, ConfigType<T> type, Optional<String> defaultText, String doc, Scope scope) {
-    /// The prefix of the environment variables that are ours.
+    /// The prefix of Weirlog's environment variables.
     public static final String ENVIRONMENT_PREFIX = "WEIRLOG_";
 
     /// How a key can change.
     public enum Scope {
-        /// Only in the node's own configuration, with a restart.
+        /// The key can be set only in the node's own configuration, and a change needs a restart.
         RESTART,
         /// The key can also change at run time, for the whole cluster.
         CLUSTER,
@@ -25,7 +25,7 @@ public record ConfigKey<T>(String name, ConfigType<T> type, Optional<String> def
         this(name, type, defaultText, doc, Scope.RESTART);
     }
 
-    /// `data.dir` is WEIRLOG_DATA_DIR.
+    /// Returns the key's environment variable, such as `WEIRLOG_DATA_DIR` for `data.dir`.
     public String environmentName() {
         return ENVIRONMENT_PREFIX + name.toUpperCase(Locale.ROOT).replace('.', '_');
     }

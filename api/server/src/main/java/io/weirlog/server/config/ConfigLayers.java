@@ -41,14 +41,14 @@ public final class ConfigLayers {
         }
     }
 
-    /// Returns the layers of a node at that time.
+    /// Returns the layers of a node that apply at `nowMillis`.
     ///
     /// @param all the settings in the metadata
     public static ConfigLayers ofNode(NodeConfig started, List<SettingImage> all, long nowMillis) {
         return new ConfigLayers(started.settings(), applying(started.nodeId(), all, nowMillis));
     }
 
-    /// Returns the defaults and the cluster's values at that time.
+    /// Returns the defaults and the cluster's values that apply at `nowMillis`.
     public static ConfigLayers ofCluster(List<SettingImage> all, long nowMillis) {
         return new ConfigLayers(
                 List.of(),

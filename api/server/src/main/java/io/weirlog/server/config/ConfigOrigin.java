@@ -28,7 +28,7 @@ public sealed interface ConfigOrigin {
         }
     }
 
-    /// Set at run time.
+    /// The value was set at run time, and is stored in the metadata.
     record Stored(SettingImage setting) implements ConfigOrigin {
         @Override
         public String toString() {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /// Finds the keys that are given as `WEIRLOG_…` variables.
 final class EnvironmentVariables {
-    /// Read by the launcher, the commands and the build; never keys of a node.
+    /// The launcher, the commands and the build read these variables. They are never configuration keys of a node.
     private static final Set<String> RESERVED = Set.of(
             "WEIRLOG_HOME",
             "WEIRLOG_JAVA_OPTS",
@@ -43,7 +43,7 @@ final class EnvironmentVariables {
     private EnvironmentVariables() {}
 
     /// The settings in the order of their variables' names. An empty variable counts as not set: compose files and
-    /// charts pass such ones on.
+    /// charts often pass empty variables.
     static List<Setting> settings(Map<String, String> environment, List<ConfigProblem> problems) {
         var settings = new ArrayList<Setting>();
         new TreeMap<>(environment).forEach((variable, value) -> {

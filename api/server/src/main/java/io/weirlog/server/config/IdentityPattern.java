@@ -27,7 +27,7 @@ public record IdentityPattern(Kind kind, String text) {
     public enum Kind {
         /// A subject alternative name that is a URI.
         URI(6),
-        /// A subject alternative name that is a host's.
+        /// A subject alternative name that is a DNS name.
         DNS(2),
         /// The subject's common name.
         CN(-1);
@@ -39,8 +39,8 @@ public record IdentityPattern(Kind kind, String text) {
         }
     }
 
-    /// @param text patterns with commas between them
-    /// @throws IllegalArgumentException if they are malformed
+    /// @param text a comma-separated list of patterns
+    /// @throws IllegalArgumentException if a pattern is malformed
     public static List<IdentityPattern> parseAll(String text) {
         var patterns = Arrays.stream(text.split(",", -1))
                 .map(String::strip)
@@ -80,7 +80,7 @@ public record IdentityPattern(Kind kind, String text) {
                     .filter(name -> name.get(0).equals(kind.nameType))
                     .map(name -> String.valueOf(name.get(1)));
         } catch (CertificateParsingException e) {
-            return Stream.empty(); // What cannot be read marks nobody.
+            return Stream.empty(); // Unreadable names match no pattern.
         }
     }
 

@@ -29,7 +29,7 @@ public final class LiveConfig {
     private final InstantSource clock;
     private volatile State state;
 
-    // The lock guards these, and keeps the calls of watchers in the order of the changes.
+    // This object's lock guards these fields, and makes watchers see the changes in order.
     private final List<Consumer<NodeConfig>> watchers = new ArrayList<>();
     private Optional<MetadataFeed> feed = Optional.empty();
     private boolean checkIsScheduled;

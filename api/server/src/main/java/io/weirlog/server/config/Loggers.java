@@ -53,7 +53,7 @@ public final class Loggers {
 
     /// Applies the further rules for a valid key that is set at run time.
     static Optional<String> runTimeProblem(String logger, String level) {
-        // This also bounds the loggers, which logback never frees.
+        // Accepting only existing packages and classes also bounds the number of loggers, which logback never frees.
         var path = "/" + logger.replace('.', '/');
         if (Loggers.class.getResource(path + "/") == null && Loggers.class.getResource(path + ".class") == null) {
             return Optional.of("there is no such package or class; name it in full, such as io.weirlog.replication");

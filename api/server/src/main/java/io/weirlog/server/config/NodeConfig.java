@@ -65,7 +65,7 @@ public record NodeConfig(
             configs = Collections.unmodifiableMap(new TreeMap<>(configs));
         }
 
-        /// The replication factor while that many brokers are live.
+        /// Returns the configured replication factor, or else the number of live brokers, from 1 to 3.
         public int replicationFactor(int liveBrokers) {
             return replicationFactor.orElseGet(() -> Math.clamp(liveBrokers, 1, REPLICATION_FACTOR_MAX));
         }
@@ -140,9 +140,9 @@ public record NodeConfig(
 
     /// How connections are secured.
     ///
-    /// @param files the node's own certificate, always there, and the authorities that it trusts
+    /// @param files the node's own certificate, which is required, and the authorities that it trusts
     /// @param nodeIdentity names that mark a certificate as a node's; one of them is enough
-    /// @param reloadInterval how often the files are looked at for changes
+    /// @param reloadInterval how often the files are checked for changes
     public record Tls(
             TlsMode mode,
             TlsFiles files,
@@ -266,7 +266,7 @@ public record NodeConfig(
             Durability queueDurability,
             GroupLimits groups,
             TransactionLimits transactions) {
-        /// The heap for groups, again for transactions, and again for queues if there are any.
+        /// Returns the heap limit that groups, transactions and queues each get.
         public long memoryBytesPerKind() {
             return memoryBytes / 2;
         }
@@ -342,7 +342,7 @@ public record NodeConfig(
         return roles.contains(role);
     }
 
-    /// Whether this node must belong to a cluster that it cannot make by itself.
+    /// Returns whether the node needs other nodes to form a cluster, because it is not the only controller.
     public boolean joinsOthers() {
         return cluster.controllers().size() > 1 || cluster.controller(nodeId).isEmpty() || !is(Role.CONTROLLER);
     }

@@ -21,7 +21,7 @@ public record OidcConfig(
     /// The source of the provider's key set.
     ///
     /// @param location a file's path or an https URL; absent: the issuer's discovery document names it
-    /// @param authority signs the provider's certificate; absent: one that Java trusts does
+    /// @param authority the CA that signed the provider's certificate; absent: Java's trusted CAs
     /// @param tokenFile holds a bearer token that the provider asks for
     public record Keys(Optional<String> location, Optional<Path> authority, Optional<Path> tokenFile) {}
 

@@ -27,7 +27,7 @@ final class OidcSettings {
             .toList();
 
     private final Map<String, Setting> settings;
-    /// Empty for the provider of `auth.oidc.KEY`.
+    /// The provider's name; empty for the provider that `auth.oidc.KEY` configures.
     private final Optional<String> name;
 
     private OidcSettings(Map<String, Setting> settings, Optional<String> name) {
@@ -161,8 +161,7 @@ final class OidcSettings {
                 value(ConfigKeys.AUTH_OIDC_CLOCK_SKEW));
     }
 
-    /// A named provider's prefix defaults to its name and a colon, so that its users and roles do not clash with
-    /// others.
+    /// A named provider's prefix defaults to `NAME:`, so that its users and roles do not clash with others.
     private String prefix(ConfigKey<String> key) {
         return given(key)
                 .map(prefix -> prefix.equals(NONE) ? "" : prefix)

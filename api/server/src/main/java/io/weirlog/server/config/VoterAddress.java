@@ -5,6 +5,6 @@ import java.util.OptionalInt;
 
 /// One entry of `controller.quorum` as it was written.
 ///
-/// @param raftPort absent: the same as the reader's own `raft.port`
-/// @param internalPort absent: the same as the reader's own `internal.port`
+/// @param raftPort absent: this node's own `raft.port`
+/// @param internalPort absent: this node's own `internal.port`
 public record VoterAddress(BrokerId id, String host, OptionalInt raftPort, OptionalInt internalPort) {}

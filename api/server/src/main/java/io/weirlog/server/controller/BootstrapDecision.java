@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 ///
 /// ```
 /// every other founder says that it has no metadata either -> forms the quorum with them
-/// ... but this node has partitions                        -> waits: their quorum must be somewhere
+/// ... but this node has partitions                        -> waits: a quorum must have created them
 /// there is a quorum, in which this node does not vote     -> joins
 /// ... in which it votes, and it was never in service      -> takes its place: the others began without it
-/// ... in which it votes, and it was in service            -> waits to be removed: its log and its promises are lost
-/// somebody does not answer                                -> waits: that one may know of a quorum
+/// ... in which it votes, and it was in service            -> waits to be removed: its log and its votes are lost
+/// a founder does not answer                               -> waits: that founder may know of a quorum
 /// ```
 public final class BootstrapDecision {
     /// How the controller starts.

@@ -138,7 +138,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
     private synchronized void wish(BrokerWish next) {
         wish = next;
-        // The last answer applies to the previous wish.
+        // Discard the controller's last answer, which refers to the previously requested state.
         standing = Optional.empty();
         if (current != null) {
             current.nextBeatMillis = nowMillis();
@@ -185,7 +185,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                         .active()
                         .filter(active -> !active.equals(life.node))
                         .isPresent()) {
-            // The quorum shows the change before the stream times out, and the new controller waits only briefly.
+            // The quorum shows a new controller before the stream times out, and that controller waits only briefly.
             life.cancel("another controller is active");
             broken(life, "another one is active");
         } else if (now - life.heardMillis > life.silenceMillisMax) {
@@ -271,7 +271,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         void beat(long now) {
             var open = call;
-            // The answer sets the actual time. If the answer is lost, the silence timeout causes a reconnect.
+            // The answer schedules the next heartbeat. If the answer is lost, the silence timeout causes a reconnect.
             nextBeatMillis = now + SILENCE_MILLIS_MAX;
             if (open != null) {
                 open.onNext(HeartbeatRequest.newBuilder()

@@ -20,19 +20,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Keeps running nodes that have followed another history of the metadata away from this one (M5).
+/// Rejects running nodes whose metadata history has diverged from this controller's (M5).
 ///
-/// @param newestIndex completes only on the active controller, once a majority has confirmed that it lacks nothing
+/// @param newestIndex completes only on the active controller, once a majority has confirmed that it is up to date
 record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> newestIndex, Submitter quorum) {
 
-    /// A caller may be ahead within the era, because a follower can apply an entry before the active controller does.
+    /// A caller that is ahead is accepted, because a follower can apply an entry before the active controller does.
     boolean knowsEraOf(Caller caller) {
         var relation = identity.relationTo(caller);
         return relation.isPast() || relation == History.Relation.AHEAD;
     }
 
-    /// Answers a proposer whose era is unknown here. A starting broker sends no heartbeats yet, and would repeat its
-    /// proposal for ever. So it gets a final refusal, once a majority has confirmed that its history is lost.
+    /// Answers a proposer whose history is unknown here. A starting broker sends no heartbeats yet, and would repeat
+    /// its proposal for ever. So it gets a final refusal, once a majority has confirmed that its history is lost.
     CompletableFuture<Submission> refuse(Caller caller, ByteBuffer command) {
         Submission unknown = new Submission.NotAppended(
                 "node " + identity.nodeId() + " does not have the metadata that the proposer has followed");
@@ -65,7 +65,7 @@ record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> 
                 + ". Start it again, and it reports its logs for the recovery (M5)";
     }
 
-    /// Passes a heartbeat on, or opens a recovery and stops its broker. Without a majority it does neither.
+    /// Accepts a heartbeat, or opens a recovery and stops a broker whose history a majority confirms to be lost.
     void admit(Caller caller, Runnable heard, Consumer<String> stop) {
         if (knowsEraOf(caller)) {
             heard.run();

@@ -44,8 +44,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node as a controller: runs what [BrokerLiveness] decides while the node is the active one. Everything happens
-/// on one thread.
+/// Carries out the decisions of [BrokerLiveness] while this node is the active controller. It uses one thread.
 public final class Controller implements Submitter, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final long TICK_MILLIS = 50;
@@ -207,7 +206,7 @@ public final class Controller implements Submitter, AutoCloseable {
         return Optional.of(new MetadataReply.Done(image.index()));
     }
 
-    /// Runs before the drain is submitted. Otherwise a heartbeat could put the deferred cancel behind it.
+    /// Drops a deferred cancellation before a new drain is submitted, or a heartbeat could make it cancel that drain.
     private Optional<MetadataReply> overrideCancel(MetadataCommand.DrainBroker drain) {
         liveness.drainAsked(drain.brokerId(), drain.epoch());
         return Optional.empty();
@@ -308,7 +307,7 @@ public final class Controller implements Submitter, AutoCloseable {
             return;
         }
         var leaving = late.heard(feed.image(), nowMillis(), beat.broker(), beat.epoch(), beat.disks());
-        // Send the bar to all leaders before the replicas leave the in-sync sets, or they would add them back.
+        // Tell all leaders which replicas are barred before these leave the in-sync sets, or they would be re-added.
         tellBarred(leaving.isEmpty() ? List.of(answers) : streams.values());
         if (leaving.isEmpty()) {
             return;

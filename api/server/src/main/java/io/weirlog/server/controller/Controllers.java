@@ -133,7 +133,7 @@ public final class Controllers implements MetadataListener {
         }
     }
 
-    /// The active controller has answered this node.
+    /// Records that the active controller has answered this node.
     synchronized void answered() {
         answeredNanos = nanos.getAsLong();
     }

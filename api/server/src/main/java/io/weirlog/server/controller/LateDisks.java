@@ -18,10 +18,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
-/// A broker's part in the handling of late disks: reports its own directories in heartbeats, keeps them from holding
-/// up the rest, and bars the replicas that the active controller names.
+/// Handles slow disks on a broker: reports its slow directories in heartbeats, keeps them from delaying the others, and
+/// keeps the replicas that the active controller names out of the in-sync sets.
 public final class LateDisks implements BrokerLifecycleManager.Subject {
-    /// A bar outlasts a change of the active controller, and ends if the next one does not repeat it.
+    /// How long replicas stay barred from in-sync sets unless a controller repeats it. This outlasts an election.
     private static final long BAR_MILLIS = 3_000;
 
     private final BrokerMetadataPublisher broker;
@@ -92,7 +92,7 @@ public final class LateDisks implements BrokerLifecycleManager.Subject {
         executor.execute(() -> broker.bar(bar.get().replicas()));
     }
 
-    /// Expires the bar and bypasses late directories. Call it after each check of the directories.
+    /// Ends expired bans from in-sync sets and bypasses slow directories. Call it after each check of the directories.
     public void tick() {
         var current = bar.get();
         if (nowMillis.getAsLong() >= current.untilMillis() && bar.compareAndSet(current, Bar.NONE)) {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class LogElector {
     private static final Logger LOG = LoggerFactory.getLogger(LogElector.class);
 
-    /// Asks one broker, also a fenced one.
+    /// Asks one broker for its log ends, even if it is fenced.
     @FunctionalInterface
     public interface Logs {
         /// Completes within `waitMax`, without any log if the broker does not answer.
@@ -50,7 +50,7 @@ public final class LogElector {
     /// Elections share an id until one is answered, so a delayed one cannot take effect after its successor.
     private volatile RequestId electionId = newId();
 
-    /// @param quorum makes one attempt, which has a deadline
+    /// @param quorum submits a command once, with a deadline
     public LogElector(
             long sessionMillis,
             Supplier<MetadataImage> metadata,
@@ -77,7 +77,7 @@ public final class LogElector {
 
     /// Begins a round if one is due. Only the active controller calls this.
     public synchronized void tick() {
-        // The clock must also advance during a round.
+        // Read the clock even while a round is running, so that it keeps advancing.
         var now = nowMillis.getAsLong();
         if (round.isDone()) {
             elections.nextSurvey(metadata.get(), now).ifPresent(this::ask);

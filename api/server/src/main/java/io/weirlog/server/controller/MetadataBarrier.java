@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataBarrier {
     private static final Duration CALL_MAX = Duration.ofSeconds(2);
     private static final Duration FEED_MAX = Duration.ofSeconds(1);
-    /// The first controller asked may only know who the active one is.
+    /// A second call is needed if the first controller is not the active one, and only names it.
     private static final int CALLS_MAX = 2;
 
     private static final Duration ANSWER_MAX = CALL_MAX.multipliedBy(CALLS_MAX);

@@ -25,8 +25,7 @@ final class PreviousControllers {
         return lastMillis.isPresent() && nowMillis - lastMillis.getAsLong() < sessionMillis;
     }
 
-    /// Whether the brokers knew an active controller until just now. Otherwise all of them are still looking for
-    /// one.
+    /// Whether the brokers knew an active controller until just now. Otherwise all are still looking for one.
     boolean wasFound(long nowMillis) {
         return isRecent(nowMillis) && lastMillis.getAsLong() - sinceMillis >= sessionMillis / 3;
     }

@@ -25,7 +25,7 @@ public final class ProposalRouter implements Submitter {
     private final NodeIdentity identity;
     private final Controllers controllers;
     private final NodeConnections connections;
-    /// This node's own controller, if it is one.
+    /// This node's own controller, if the node has that role.
     private final Optional<Submitter> local;
 
     public ProposalRouter(

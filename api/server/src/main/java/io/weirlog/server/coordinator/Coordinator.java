@@ -161,8 +161,6 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
         return current.log().isStalled() || dependencies.partitions().isUnderMinInSync(leadership.partition());
     }
 
-    // Loading.
-
     private void loadWhenLeading() {
         var epoch = leadership.epoch();
         switch (dependencies.partitions().view(leadership.partition()).orElseGet(PartitionView.Opening::new)) {
@@ -239,8 +237,6 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
                 .handleAsync((leads, failure) -> failure == null && leads, sequential);
     }
 
-    // Deciding.
-
     private void step(Active<R> current, CoordinatorEvent<Q> event) {
         if (ended) {
             return;
@@ -314,8 +310,6 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             end("it failed: " + e.getMessage());
         }
     }
-
-    // The end.
 
     private void end(String why) {
         if (ended) {

@@ -44,7 +44,7 @@ public final class CoordinatorCalls<Q, R> {
     private Function<Object, RelayedRpc> relayed;
     private Optional<LeaderWatch> leaders = Optional.empty();
 
-    /// @param relayed how the calls count among those to other brokers
+    /// @param relayed selects the in-flight limit for calls that are forwarded to other brokers
     /// @param executor runs blocking tasks
     public CoordinatorCalls(
             TopicLookup topics,
@@ -68,7 +68,7 @@ public final class CoordinatorCalls<Q, R> {
         return this;
     }
 
-    /// Lets each call's message decide how it counts among the calls to other brokers. Must precede the first call.
+    /// Selects the in-flight limit of each forwarded call by its message. Must precede the first call.
     public CoordinatorCalls<Q, R> countedAs(Function<Object, RelayedRpc> byMessage) {
         relayed = byMessage;
         return this;
@@ -90,7 +90,7 @@ public final class CoordinatorCalls<Q, R> {
         return pending.answer;
     }
 
-    /// The answer of this broker's own coordinator only.
+    /// Asks only this broker's own coordinator, and never forwards the call.
     public <M, A> CompletableFuture<A> callHere(CoordinatorCall<M, A, Q, R> call, M message) {
         var id = call.id().apply(message);
         return kind.topic()
@@ -233,7 +233,7 @@ public final class CoordinatorCalls<Q, R> {
             }
         }
 
-        /// Asks again where that may help.
+        /// Retries the call if the problem is retriable.
         private void failed(Problem problem) {
             var isFinal = !mayHelp(problem) || !mayRelay || millisLeft() <= BACKOFF_MILLIS;
             if (isFinal || answer.isDone()) {
@@ -277,7 +277,7 @@ public final class CoordinatorCalls<Q, R> {
         }
     }
 
-    /// Whether the same request can fare better a little later.
+    /// Returns whether a retry of the same request may succeed.
     private static boolean mayHelp(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_NOT_COORDINATOR
                 || problem.getCode() == Status.Code.UNAVAILABLE.value();

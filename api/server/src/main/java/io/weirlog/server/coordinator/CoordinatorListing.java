@@ -74,7 +74,7 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
 
     protected abstract Q listRequest(String after, int countMax);
 
-    /// @param reply to a [#listRequest], and no refusal
+    /// @param reply a successful reply to a [#listRequest]
     protected abstract List<T> items(R reply, Leader coordinator);
 
     /// Returns one page for the whole cluster. A coordinator that cannot be asked is a problem in the response.
@@ -159,8 +159,8 @@ public abstract class CoordinatorListing<M, A, T, Q, R> {
         return Futures.all(parts).thenApply(done -> merge(query(request), subject.id(), done));
     }
 
-    /// Nothing is known beyond the token of a part that ends early, so the page ends there too. It may then be
-    /// short, or empty if only some states are wanted, and still has a token.
+    /// Merges partial pages up to their lowest page token, because items beyond that token may be missing. The result
+    /// may then be short, or empty if the query has a filter, and still have a token.
     static <T> Page<T> merge(Query<T> query, Function<T, String> id, List<Page<T>> parts) {
         var end =
                 parts.stream().map(Page::next).filter(token -> !token.isEmpty()).min(Comparator.naturalOrder());

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 public interface CoordinatorMachine<Q, R> {
     /// Applies one record of the log. All records are replayed in order before the first step.
     ///
-    /// @throws MalformedRecordException if this version does not know it; the partition has no coordinator then
+    /// @throws MalformedRecordException if the record cannot be parsed; the partition then has no coordinator
     void replay(KeyedRecord record) throws MalformedRecordException;
 
     Decision<R> step(CoordinatorEvent<Q> event);

@@ -10,12 +10,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The partitions of internal topics on this broker, as coordinators need them. See [ReplicaManager] for each.
+/// Gives coordinators access to this broker's partitions of internal topics. [ReplicaManager] documents the methods.
 public interface CoordinatorPartitions {
     Optional<PartitionView> view(TopicPartition partition);
 
-    /// Whether this broker leads the partition with fewer replicas in sync than `min.insync.replicas`: nothing is
-    /// committed then.
+    /// Whether this broker leads the partition with fewer than `min.insync.replicas` in sync, so nothing commits.
     boolean isUnderMinInSync(TopicPartition partition);
 
     void append(TopicPartition partition, AppendCommand command);

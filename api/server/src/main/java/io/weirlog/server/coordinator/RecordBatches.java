@@ -76,7 +76,7 @@ final class RecordBatches {
     /// @return false if compaction has meanwhile dropped tombstones that were still to be read: the replayed state
     ///     may contain deleted keys, and must be discarded
     /// @throws MalformedBatchException if a batch is damaged
-    /// @throws MalformedRecordException if `replay` does not know one of them
+    /// @throws MalformedRecordException if `replay` cannot parse a record
     static boolean read(PartitionLog log, Offset end, int decompressedBytesMax, Replay replay)
             throws IOException, MalformedBatchException {
         var deletes = log.compaction().deletes();
@@ -84,7 +84,7 @@ final class RecordBatches {
         var from = log.logStartOffset();
         while (from.isBefore(end)) {
             switch (log.read(from, READ_BYTES, end)) {
-                case ReadResult.OutOfRange outside -> from = outside.start(); // The oldest were deleted meanwhile.
+                case ReadResult.OutOfRange outside -> from = outside.start(); // Records were deleted meanwhile.
                 case ReadResult.Slice(var slice) -> {
                     try (slice) {
                         // The log notes tombstones before it drops them, so this check follows the read.

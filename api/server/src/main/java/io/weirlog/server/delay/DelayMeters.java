@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 
-/// The metrics of the steps that this broker leads. Their sums over all brokers describe the cluster.
+/// The metrics of the `__delayed` partitions that this broker leads. Their sums over all brokers describe the cluster.
 public final class DelayMeters implements AutoCloseable {
     private final DelayedCounts counts;
     private final MeterSet meters;

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 
 /// The delayed jobs of the whole cluster.
 ///
-/// A parcel leaves the count of one step a moment before it enters that of the next. Each move appends to both logs, so
-/// a sum is exact if two samples in a row cover the same ends of all logs. Busy steps may never allow that. Each topic
-/// then gets the largest count of samples that span several such moments.
+/// Jobs that move between two partitions of `__delayed` are briefly counted in neither. Each move appends to both logs,
+/// so a sum is exact if two consecutive samples see the same log ends. Under load that may never happen. Each topic
+/// then gets its largest count from several samples, which together last longer than a move.
 ///
 /// @param jobs the job counts, keyed by topic id as text
 /// @param gone the jobs of deleted topics, by name
@@ -26,9 +26,9 @@ public record DelayedCensus(Map<String, Long> jobs, Map<String, Long> gone) {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
     private static final long SPAN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-    /// Blocks. The result is empty if a sample fails.
+    /// Counts the jobs, and blocks meanwhile. The result is empty if a sample fails.
     ///
-    /// @param leaders asks the leaders of all steps, and returns no answers unless all have counted their backlogs
+    /// @param leaders asks the leaders of `__delayed`, and returns nothing unless all have counted their backlogs
     public static Optional<DelayedCensus> take(Supplier<List<ObserveBrokerResponse>> leaders) {
         long endNanos = System.nanoTime() + SPAN_NANOS;
         var largest = new HashMap<String, Long>();

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// The delayed records in the steps that this broker leads, as their movers last reported. Thread-safe.
+/// Counts the records in the `__delayed` partitions that this broker leads, from their movers' reports. Thread-safe.
 public final class DelayedCounts {
     private final Map<Leadership, Step> steps = new ConcurrentHashMap<>();
 
@@ -77,14 +77,14 @@ public final class DelayedCounts {
         steps.remove(step);
     }
 
-    /// Sums one figure of all steps, by a topic's name or id.
+    /// Sums one figure over this broker's `__delayed` partitions, grouped by topic name or id.
     public <K> Map<K, Long> sum(Function<Tally.Count, K> key, ToLongFunction<Tally.Count> figure) {
         return steps.values().stream()
                 .flatMap(step -> step.counts().stream())
                 .collect(Collectors.groupingBy(key, Collectors.summingLong(figure)));
     }
 
-    /// Leaves out the records that wait for the restore of a deleted topic, because that may never be wanted.
+    /// Counts the overdue records, except those of deleted topics: they wait for a restore that may never happen.
     long overdueRecords() {
         var image = images.get();
         return steps.values().stream()
@@ -94,7 +94,7 @@ public final class DelayedCounts {
                 .sum();
     }
 
-    /// Returns how many records these steps have ever dropped, under any leader.
+    /// Returns how many records this broker's `__delayed` partitions have ever dropped, under any leader.
     long droppedRecords() {
         return steps.values().stream()
                 .mapToLong(step -> step.checkpoint().droppedRecords())

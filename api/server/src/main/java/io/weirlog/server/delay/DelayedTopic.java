@@ -26,7 +26,7 @@ public final class DelayedTopic {
 
     private DelayedTopic() {}
 
-    /// Segments are small because an empty step keeps its last one.
+    /// Segments are small because a partition keeps its last segment even after all its records have moved on.
     private static Map<String, String> configs() {
         var configs = new TreeMap<>(FIXED_CONFIGS);
         configs.put(TopicConfigs.SEGMENT_BYTES, Integer.toString(16 << 20));

@@ -33,7 +33,7 @@ public final class AccessCauses {
                 .missing()
                 .ifPresent(rule -> findings.add(new AccessFinding.RuleMissing(principal, rule, explained.elsewhere())));
         if (principal.isEmpty()) {
-            return findings; // The question is about roles alone.
+            return findings; // The request names only roles, so there is no login to check.
         }
         // If access is allowed, assume that a user without credentials logs in with a certificate.
         findings.addAll(
@@ -56,7 +56,7 @@ public final class AccessCauses {
     public static Explanation explainUser(AccessImage access, String principal, boolean isSuper, Instant now) {
         return Explanation.of(
                 AccessTexts.summary(access, principal, isSuper),
-                // A super user may be known by the configuration alone.
+                // A super user may exist only in the configuration, so missing credentials are no problem.
                 isSuper ? expiredTokens(access, principal, now) : ofUser(access, principal, now),
                 0);
     }

@@ -55,7 +55,7 @@ public final class ArchiveCauses {
             return taken;
         }
         var lag = Optional.ofNullable(snapshot.answers().archiveLags().get(topic.name())).stream();
-        // A broker's last failure may name an object of another topic.
+        // Omit the error text, because a broker's last failure may name an object of another topic.
         var leaders = failing(snapshot.answers())
                 .filter(one ->
                         topic.partitions().stream().anyMatch(led -> led.leader().equals(Optional.of(one.broker()))))
@@ -81,7 +81,7 @@ public final class ArchiveCauses {
                 .toList();
     }
 
-    /// Failed uploads and overdue checkpoints only follow from this cause, and their advice would mislead.
+    /// Finds a takeover of the cluster's folder. It replaces the findings that it causes, whose advice would mislead.
     private static List<ArchiveFinding> folderTaken(BrokerReports.Answers answers) {
         return answers.archiveStores().stream()
                 .filter(BrokerArchiveStatus::getFolderTaken)

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/// Collects the findings of one production check. A fault outweighs a missing fact, and either prevents a pass.
+/// Collects the findings of one production check. A failure outranks an unknown result, and either prevents a pass.
 final class CheckResult {
     private final String name;
     private final Set<String> messages = new LinkedHashSet<>();
@@ -23,7 +23,7 @@ final class CheckResult {
         return unknownIf(condition, message, remedy);
     }
 
-    /// Fails if there are culprits, and names them after the message.
+    /// Fails the check if there are culprits, and appends their names to the message.
     CheckResult failFor(Collection<?> culprits, String message, String remedy) {
         failed |= !culprits.isEmpty();
         return unknownFor(culprits, message, remedy);

@@ -48,12 +48,11 @@ public sealed interface ClusterFinding extends Finding {
     record ReplicasFlap(BrokerId broker, int replicas) implements ClusterFinding {}
 
     /// A disk will be full soon.
-    ///
     record DirectoryFills(BrokerId broker, Vitals.Room room) implements ClusterFinding {}
 
     record OpenFilesNearLimit(BrokerId broker, long open, long max) implements ClusterFinding {}
 
-    /// @param liveBytes after the last collection that looked at all of the heap
+    /// @param liveBytes the heap in use after the last garbage collection that covered the whole heap
     record HeapNearlyFull(BrokerId broker, long liveBytes, long maxBytes) implements ClusterFinding {}
 
     /// @param logs the number of logs whose compaction failed
@@ -70,7 +69,7 @@ public sealed interface ClusterFinding extends Finding {
     /// @param nodes the nodes that run each version
     record VersionsDiffer(Map<String, List<BrokerId>> nodes) implements ClusterFinding {}
 
-    /// @param nodes by their transitional mode
+    /// @param nodes the nodes in each transitional `tls.mode`
     /// @param connections the counts of open plain-text connections at these nodes, by listener
     record PlaintextAccepted(Map<TlsMode, List<BrokerId>> nodes, Map<String, Integer> connections)
             implements ClusterFinding {}

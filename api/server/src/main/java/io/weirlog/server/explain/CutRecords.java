@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reports the records that replicas have cut and kept aside (R13).
+/// Reports the records that replicas have truncated from their logs and kept aside (R13).
 public final class CutRecords {
     private static final int NAMED_MAX = 10;
     private static final String REMEDY =

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 /// The answer to a question of `weirlog explain`.
 ///
 /// @param summary how the subject is doing, in a sentence
-/// @param roots the worst first
+/// @param roots the root causes, the most severe first
 /// @param leftOut how many more findings there are
 public record Explanation(String summary, List<Root> roots, int leftOut) {
-    /// More findings would bury the important ones.
+    /// An explanation is limited to this many findings, because more would bury the important ones.
     private static final int FINDINGS_MAX = 50;
     /// The limit for each kind, if there are too many findings: thousands of one kind would hide the others.
     private static final int ALIKE_MAX = 10;
@@ -63,7 +63,7 @@ public record Explanation(String summary, List<Root> roots, int leftOut) {
         return new Root(finding, severity.orElseThrow(), worstFirst);
     }
 
-    /// Consequences get only the room that the causes leave.
+    /// Limits the number of findings. Root causes are kept first, and their consequences fill the remaining room.
     private static Explanation shortened(String summary, List<Root> roots, int notLookedAt) {
         int all = flat(roots).size();
         if (all <= FINDINGS_MAX) {

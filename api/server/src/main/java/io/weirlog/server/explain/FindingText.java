@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /// The text of a finding.
 ///
 /// @param cause empty if it is unknown, or if `what` states it
-/// @param commands for a shell
+/// @param commands the shell commands that are suggested to the operator
 /// @param about the subject, for programs; see `weirlog.v1.Finding.about`
 /// @param warnings what each destructive command loses
 public record FindingText(

@@ -25,7 +25,7 @@ public sealed interface GroupFinding extends Finding {
 
     /// The group is rebalancing.
     ///
-    /// @param cause in plain words; may be empty
+    /// @param cause the reason for the rebalance as readable text; may be empty
     /// @param awaited members that have to do something first
     /// @param ends the time left until the group continues without them
     record Rebalances(String group, String cause, List<String> awaited, Optional<Since> since, Optional<Duration> ends)

@@ -24,7 +24,7 @@ public final class LaggingGroups {
 
     /// A partition is stalled once that many measurements have found an owner, unread records and the same offset.
     private static final int ROUNDS_MIN = 3;
-    /// The partitions of each group with the oldest unread records are watched.
+    /// Only this many partitions of each group are watched: those with the oldest unread records.
     private static final int PARTITIONS_MAX = 16;
 
     private record Position(String group, String topic, int partition, long offset) {}
@@ -61,7 +61,7 @@ public final class LaggingGroups {
         var position =
                 new Position(group.getGroupId(), offset.getTopic(), offset.getPartition(), GroupCauses.next(offset));
         var before = previous.getOrDefault(position, new Seen(nowMillis, 0));
-        // A consumer that crashes on a record is often away. Such a round neither counts nor ends the stall.
+        // A crashing consumer often leaves its partition unowned. Such a round neither counts nor ends the stall.
         var seen = offset.getMemberId().isEmpty() ? before : new Seen(before.sinceMillis(), before.rounds() + 1);
         if (seen.rounds() > 0) {
             current.put(position, seen);

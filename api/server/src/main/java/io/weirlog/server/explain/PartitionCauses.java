@@ -169,7 +169,7 @@ public final class PartitionCauses {
         };
     }
 
-    /// The data directory of that replica, if it has no room.
+    /// Returns the replica's data directory if it is full.
     static Optional<String> fullDirectory(Snapshot snapshot, TopicPartition id, BrokerId replica) {
         return snapshot.answers()
                 .replica(replica, id)

@@ -51,7 +51,7 @@ public final class QueueCauses {
         }
     }
 
-    /// The coordinator reports a forbidden dead topic as an obstacle of its letters.
+    /// Adds the topics whose ready jobs workers may not read. The coordinator reports the dead topic separately.
     private static void addForbidden(DescribeQueueResponse queue, List<Finding> findings) {
         var ready = new TreeMap<String, Long>();
         queue.getPartitionsList().stream()

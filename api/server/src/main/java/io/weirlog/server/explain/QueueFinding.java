@@ -26,7 +26,7 @@ public sealed interface QueueFinding extends Finding {
     record WithoutWorkers(String queue, long ready) implements QueueFinding {}
 
     /// @param since the timestamp of the oldest unfinished job
-    /// @param workers those that hold jobs
+    /// @param workers the workers that hold jobs
     record Behind(String queue, long ready, long leased, List<String> workers, Optional<Since> since)
             implements QueueFinding {}
 

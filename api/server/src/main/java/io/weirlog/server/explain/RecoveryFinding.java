@@ -8,9 +8,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A recovery from metadata that went back is open.
+/// The cluster is recovering from a rollback of its metadata.
 ///
-/// @param resumeReason why `archive resume` should run before the end
+/// @param resumeReason why `archive resume` should run before the recovery is ended
 public record RecoveryFinding(
         Optional<Since> since, List<BrokerId> waitingFor, int conflicts, Optional<String> resumeReason)
         implements Finding {
@@ -28,7 +28,7 @@ public record RecoveryFinding(
                 resumeReason(image, snapshot.answers())));
     }
 
-    /// Readers wait for the records of a lost history only while the recovery is open (A7).
+    /// Returns why `archive resume` must run now: after the recovery, readers no longer wait for unlisted records (A7).
     public static Optional<String> resumeReason(MetadataImage image, BrokerReports.Answers answers) {
         if (image.pausesWrites()) {
             return Optional.of("Writes to archived topics are paused, because archive resume has not finished");

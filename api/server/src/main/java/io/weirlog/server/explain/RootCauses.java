@@ -85,7 +85,7 @@ final class RootCauses {
 
     private Optional<Finding> ofDisk(BrokerId broker, ReplicaTrouble trouble) {
         return switch (trouble) {
-            // A replica can also fail alone. The text of a failed directory is its path, a colon and the reason.
+            // A replica can fail while its directory works, so compare the paths. `directory` is "path: reason".
             case ReplicaTrouble.Failed(var message) ->
                 first(
                         failed,

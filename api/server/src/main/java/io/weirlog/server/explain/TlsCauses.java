@@ -28,7 +28,7 @@ public final class TlsCauses {
     }
 
     /// Returns the finding as a notice of the health check. A problem would stop every script that waits for a healthy
-    /// cluster between two restarts, and so the change itself.
+    /// cluster between two restarts, and would so block the change of `tls.mode`.
     public static List<String> notices(Snapshot snapshot) {
         return of(snapshot).map(FindingTexts::of).map(text -> text.what() + " " + text.cause()).stream()
                 .toList();

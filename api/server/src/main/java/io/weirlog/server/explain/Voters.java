@@ -18,7 +18,7 @@ public record Voters(List<Integer> all, List<Integer> silent) {
         silent = List.copyOf(silent);
     }
 
-    /// Empty if the answer is not that of the active controller.
+    /// Returns empty unless the response comes from the active controller.
     public static Optional<Voters> of(DescribeQuorumResponse quorum) {
         if (!quorum.hasActiveNodeId() || quorum.getActiveNodeId() != quorum.getNodeId()) {
             return Optional.empty();

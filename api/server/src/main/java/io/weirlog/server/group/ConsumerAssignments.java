@@ -29,7 +29,7 @@ final class ConsumerAssignments {
         try {
             return read(ByteBuffer.wrap(member.assignment().toArray()), image);
         } catch (BufferUnderflowException _) {
-            return new TreeSet<>(); // The leader is a client, and may have sent anything.
+            return new TreeSet<>(); // The group leader is a client, and may have sent invalid bytes.
         }
     }
 

@@ -70,7 +70,7 @@ public final class GroupKind implements CoordinatorKind<GroupRequest, GroupReply
     /// Membership requests are accepted even while nothing can be committed, so that sessions do not expire.
     @Override
     public boolean needsCommit(GroupRequest request) {
-        return switch (request) { // No default: a new request must not compile until it is judged.
+        return switch (request) { // No default: a new request type must be classified here.
             case GroupRequest.CommitOffsets _,
                     GroupRequest.SetOffsets _,
                     GroupRequest.DeleteOffsets _,

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Adds to a group's offsets where the partitions begin and end, and how far the group is behind.
+/// Adds each partition's start offset, end offset and lag to a group's committed offsets.
 public final class GroupLags {
     private static final StartPosition EARLIEST = StartPosition.newBuilder()
             .setEarliest(StartPosition.Earliest.getDefaultInstance())

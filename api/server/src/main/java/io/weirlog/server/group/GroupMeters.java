@@ -61,8 +61,7 @@ public final class GroupMeters implements AutoCloseable {
     private final ScheduledFuture<?> timer;
     private volatile boolean closed;
 
-    /// The results of one round. A row with an unknown age has only a record count, because an age of 0 would mean no
-    /// lag.
+    /// The results of one round. A row of unknown age has only a record count, since an age of 0 would mean no lag.
     static final class Rows {
         final Map<Tags, Double> records = new HashMap<>();
         final Map<Tags, Double> seconds = new HashMap<>();

@@ -121,7 +121,7 @@ final class GroupResponses {
         return response.build();
     }
 
-    /// Empty for a negative offset that stands for no position. [NegativeOffsets] completes the other negative ones.
+    /// Returns empty for an offset below -2, which means no position. [NegativeOffsets] resolves -1 and -2 later.
     private static Optional<CommittedOffset> offset(
             TopicPartition partition, io.weirlog.coordinator.group.CommittedOffset offset, MetadataImage image) {
         if (offset.nextOffset() < EARLIEST) {

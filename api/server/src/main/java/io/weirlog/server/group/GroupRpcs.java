@@ -119,7 +119,7 @@ public final class GroupRpcs {
                 rpc, group, routing, (message, image) -> fromClient(message, reader.read(message, image)), writer);
     }
 
-    /// Calls keep their [RequestOrigin] on the way to the coordinator, also from one broker to another.
+    /// Adds the calling user to the request. The [RequestOrigin] names that user even in a forwarded call.
     private static CoordinatorCall.Read<GroupRequest> fromClient(
             Object message, CoordinatorCall.Read<GroupRequest> read) {
         var user = RequestOrigin.current().client().principalName();

@@ -33,7 +33,7 @@ public final class GroupTopics {
         return all;
     }
 
-    /// The id given, or that of the topic of this name; empty if there is none.
+    /// Returns `topicId` if it is given, otherwise the id of the named topic; empty if there is none.
     static Optional<TopicId> id(String topic, ByteString topicId, MetadataImage image) {
         return Uuids.topicId(topicId).or(() -> image.topic(topic).map(TopicImage::id));
     }

@@ -23,7 +23,7 @@ public final class LocalGroups {
     private final Supplier<CompletableFuture<Optional<String>>> topicCreation;
     private final TransactionConfirmations confirmations;
 
-    /// @param topicCreation one attempt to make the groups' topic
+    /// @param topicCreation makes one attempt to create the offsets topic
     public LocalGroups(
             Coordinators<GroupRequest, GroupReply> coordinators,
             Supplier<CompletableFuture<Optional<String>>> topicCreation,
@@ -40,10 +40,10 @@ public final class LocalGroups {
         return topicCreation.get();
     }
 
-    /// Confirms that a transaction is open, before offsets of the group are committed with it: the confirmation has its
-    /// number. See [OpenTransactions#confirm].
+    /// Confirms that a transaction is open, before the group's offsets are committed in it. The confirmation contains
+    /// the transaction's number. See [OpenTransactions#confirm].
     ///
-    /// @param joins whether that makes the group's offsets a part of the transaction; else they must be one already
+    /// @param joins whether to add the group's offsets to the transaction; if false, they must be in it already
     public CompletableFuture<OpenTransactions.Confirmation> confirm(
             String transactionalId, long producerId, short epoch, GroupId group, boolean joins) {
         return confirmations.confirm(transactionalId, producerId, epoch, group, joins);
@@ -55,7 +55,7 @@ public final class LocalGroups {
     /// The future completes on the coordinator's executor, so callbacks must not block. It may stay pending while
     /// replicas are missing, so callers need a deadline.
     public CompletableFuture<Answer<GroupReply>> ask(GroupRequest request) {
-        return switch (request.bare()) { // No default: a new request must not compile until it has its way.
+        return switch (request.bare()) { // No default: a new request type must be routed here.
             case GroupRequest.From _ -> throw new IllegalStateException("a bare request has no sender");
             case GroupRequest.ListGroups list -> list(list);
             case GroupRequest.Join join -> ask(join.group(), request);

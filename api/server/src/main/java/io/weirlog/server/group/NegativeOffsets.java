@@ -37,7 +37,7 @@ public final class NegativeOffsets {
                         .build();
     }
 
-    /// The offset with its `next_offset`; empty if that depends on an end that is not known.
+    /// Resolves a negative offset to the log's start or end. Returns empty if the lookup of that position failed.
     public static Optional<CommittedOffset> resolved(
             CommittedOffset offset, ListedOffset earliest, ListedOffset latest) {
         return offset.hasNegativeOffset() ? at(offset, isLatest(offset) ? latest : earliest) : Optional.of(offset);

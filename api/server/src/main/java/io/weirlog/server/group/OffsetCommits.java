@@ -43,8 +43,7 @@ public final class OffsetCommits {
     private final LogEnds ends;
     private final Coordinator coordinator;
     private final long askMillisMax;
-    /// The pending commits that needed a lookup. Later commits of the same member wait for them, because the last one
-    /// wins.
+    /// The pending commits that needed a lookup. A member's later commits wait for them, because the last one wins.
     private final Map<Committer, CompletableFuture<?>> asking = new ConcurrentHashMap<>();
 
     /// The partition of a committed offset.
@@ -125,7 +124,7 @@ public final class OffsetCommits {
 
     private List<Suspect> suspects(CommitOffsetsRequest request) {
         if (request.getOffsetsCount() > GroupConfig.OFFSETS_PER_REQUEST_MAX) {
-            return List.of(); // The coordinator refuses it.
+            return List.of(); // The coordinator refuses a request of this size.
         }
         List<Suspect> suspects = new ArrayList<>();
         for (var i = 0; i < request.getOffsetsCount(); i++) {
@@ -160,7 +159,7 @@ public final class OffsetCommits {
                 .build();
     }
 
-    /// @param listed empty if nobody has answered in time
+    /// @param listed the log ends; empty if the leaders did not answer in time
     /// @return the problems by index in the request
     private Map<Integer, Problem> refused(List<Suspect> suspects, List<ListedOffset> listed) {
         Map<Integer, Problem> problems = new HashMap<>();

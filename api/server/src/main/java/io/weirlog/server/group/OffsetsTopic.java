@@ -9,8 +9,8 @@ import io.weirlog.server.InternalTopics;
 import io.weirlog.server.coordinator.CoordinatorTopic;
 import java.util.Optional;
 
-/// `__offsets`, the internal topic that keeps all groups: compacted, each group in one partition, whose leader is its
-/// coordinator. It is made when the first group is.
+/// `__offsets`, the compacted internal topic that stores all groups. Each group belongs to one partition, whose leader
+/// is the group's coordinator. The topic is created with the first group.
 public final class OffsetsTopic {
     public static final String NAME = InternalTopics.OFFSETS;
 

@@ -23,7 +23,7 @@ public final class TransactionEnds {
 
     /// Commits or drops a producer's offsets in a partition of `__offsets`, and reports success as `AlreadyWritten`.
     ///
-    /// @param deadlineNanos on the clock of [System#nanoTime]
+    /// @param deadlineNanos the deadline on the clock of [System#nanoTime]
     public CompletableFuture<MarkerAppendResult> end(int partition, TransactionMarker marker, long deadlineNanos) {
         var topic = OffsetsTopic.in(topics.image());
         if (topic.isEmpty()) {

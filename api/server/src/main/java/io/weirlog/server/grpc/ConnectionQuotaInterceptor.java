@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Refuses the calls of a connection that exceeds its user's connection quota. Runs after authentication.
 ///
 /// A gRPC connection counts for each user from that user's first call until the connection ends. An HTTP connection
-/// counts only during its calls, because an idle one gives way to any new one.
+/// counts only during its calls, because any new connection may evict an idle one.
 public final class ConnectionQuotaInterceptor implements ServerInterceptor {
     private final ConnectionQuotas quotas;
     private final Set<String> countedElsewhere;
@@ -73,7 +73,7 @@ public final class ConnectionQuotaInterceptor implements ServerInterceptor {
         var answering = new SimpleForwardingServerCall<>(call) {
             @Override
             public void close(Status status, Metadata trailers) {
-                // The client may send its next request as soon as it has this answer.
+                // Release the slot first: the client may send its next request as soon as it has this answer.
                 leaveOnce.run();
                 super.close(status, trailers);
             }

@@ -44,8 +44,7 @@ public final class GrpcListener implements ClientListener {
     /// Room in a message for everything that is not the batch.
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
-    /// The idle time before a keepalive ping. A vanished client keeps its group's partitions until its connection is
-    /// closed.
+    /// The idle time before a keepalive ping. A vanished client keeps its partitions until its connection closes.
     private static final int CLIENT_ASKED_AFTER_SECONDS = 10;
     /// The keepalive timeout. It allows a slow link to deliver the data queued ahead of the ping.
     private static final int CLIENT_ANSWER_SECONDS_MAX = 20;

@@ -53,7 +53,7 @@ public final class OpenStreams implements AutoCloseable {
         streams.remove(stream);
     }
 
-    /// Does something later, unless this is closed before or the future is cancelled.
+    /// Runs the task after the delay, unless this object is closed or the future is cancelled first.
     public Future<?> later(Runnable task, long delayMillis) {
         return timer.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
     }
@@ -63,8 +63,7 @@ public final class OpenStreams implements AutoCloseable {
         tellAll(stream -> stream.drain(grace));
     }
 
-    /// Notifies every stream. An exception or a brief memory shortage in one affects neither the others nor later
-    /// rounds.
+    /// Notifies every stream. An exception or a lack of memory in one affects neither the others nor later rounds.
     private void tellAll(Consumer<OpenStream> news) {
         for (var stream : streams) {
             try {

@@ -20,8 +20,8 @@ import io.weirlog.v1.QueueTopic;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The rows of `QueueService`. A queue is a group to the access rules, as a share group is in Kafka. The service checks
-/// the rights to topics that a request does not name.
+/// The permissions of `QueueService`. A queue is a group to the access rules, as a share group is in Kafka. The service
+/// checks the rights to topics that a request does not name.
 final class QueueRights {
     private static final String WORK = "READ group; READ the topic of each job";
     private static final String CONFIGURE = "ALTER_CONFIGS group, READ topic for each; with a dead topic, WRITE topic";
@@ -33,7 +33,7 @@ final class QueueRights {
                             request -> List.of(RequiredPermission.topic(WRITE, request.getTopic())))
                     .withoutHttp()
                     .counting(QuotaKey.BYTES_WRITTEN_PER_SECOND),
-            // It counts as reading, so that no record leaves after a right was withdrawn during its wait.
+            // Take counts as a read, so its response is withheld if a right was withdrawn while it waited.
             Rpc.reading(QueueServiceGrpc.getTakeMethod(), WORK, request -> queue(READ, request.getQueue()))
                     .withoutHttp()
                     .counting(QuotaKey.BYTES_READ_PER_SECOND),

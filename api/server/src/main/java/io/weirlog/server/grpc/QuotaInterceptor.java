@@ -19,11 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/// Enforces quotas on gRPC calls. A unary call waits for its turn ([ThrottledCall]), and a trailer of its answer says
-/// how long the next request will wait.
+/// Enforces quotas on gRPC calls. A unary call waits until its quota allows it ([ThrottledCall]), and a trailer of its
+/// response says how long the next request will wait.
 ///
-/// Streams start at once and take a turn for each message, because clients take a silent stream for broken. A fetch
-/// takes the turn of its answer by itself.
+/// Streams start at once and are throttled for each message, because clients consider a silent stream broken. A fetch
+/// throttles its own response.
 public final class QuotaInterceptor implements ServerInterceptor {
     /// The trailer with the expected wait of the next request, in milliseconds.
     static final Metadata.Key<String> TOLD = Metadata.Key.of("weirlog-throttle-ms", Metadata.ASCII_STRING_MARSHALLER);

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Bounds the wait of a gRPC call for its turn, in time and in memory.
+/// Bounds the time and the memory of a gRPC call that waits for its quota.
 public final class QuotaWait implements OpenStreams.OpenStream {
     /// A call that would wait longer is refused with a retry delay instead of being kept open.
     static final Duration WAIT_MAX = Duration.ofMinutes(1);
@@ -21,15 +21,15 @@ public final class QuotaWait implements OpenStreams.OpenStream {
     private static final int CALL_BYTES = 4 * 1024;
 
     private final Turn turn;
-    /// The first heartbeat may come at once.
+    /// The wait times out after this many heartbeats. One is added because the first may come at once.
     private long heartbeatsLeft = WAIT_MAX.dividedBy(OpenStreams.HEARTBEAT_INTERVAL) + 1;
 
     private QuotaWait(Turn turn) {
         this.turn = turn;
     }
 
-    /// Waits for the turn of a unary call. The result fails with a [ProblemException] if the call must not wait, and
-    /// is cancelled with the call.
+    /// Waits until the quota allows a unary call. The result fails with a [ProblemException] if the call must not wait,
+    /// and is cancelled with the call.
     ///
     /// @param messageBytes the size of the request that the call holds while it waits
     /// @param context the call's context
@@ -56,9 +56,9 @@ public final class QuotaWait implements OpenStreams.OpenStream {
         return granted;
     }
 
-    /// Until the turn, counts a message and all that the transport holds for the call as the client's waiting memory,
-    /// not as memory that all requests share. Returns false if there is no room for the message. The
-    /// transport ends the call if there is none for its part.
+    /// While a call waits for its quota, charges its message and transport buffers to the client instead of the memory
+    /// that all requests share. Returns false if the message does not fit. If the buffers do not fit, the transport
+    /// ends the call.
     public static boolean hold(Turn turn, long messageBytes, Context context) {
         if (!turn.memory().add(messageBytes)) {
             return false;
@@ -76,7 +76,7 @@ public final class QuotaWait implements OpenStreams.OpenStream {
         turn.granted().completeExceptionally(new ProblemException(problem));
     }
 
-    /// The wait may take longer than expected if the quota was lowered.
+    /// Times the wait out. It may last longer than was expected if the quota is lowered meanwhile.
     @Override
     public void heartbeat() {
         if (--heartbeatsLeft == 0) {

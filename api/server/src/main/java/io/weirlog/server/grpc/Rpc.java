@@ -25,7 +25,7 @@ public record Rpc(
     public enum Kind {
         /// Served without authentication or quota.
         OPEN,
-        /// Changes nothing, and shows no records, users or rights. The contract cannot mark such a method: a new
+        /// The method changes nothing, and shows no records, users or rights. The proto files cannot mark this: a new
         /// `idempotency_level` of a released method counts as a breaking change.
         MONITORING,
         READING,
@@ -38,7 +38,7 @@ public record Rpc(
     /// When the HTTP port offers a method under its name.
     public enum Http {
         ALWAYS,
-        /// With `http.records.enable`.
+        /// The method is offered only if `http.records.enable` is set.
         WHEN_ENABLED,
         NEVER
     }
@@ -80,12 +80,12 @@ public record Rpc(
         return of(method, Kind.CHANGING, words, (request, _) -> needs.apply(request));
     }
 
-    /// For a method that HTTP serves by a route of its own, or not at all.
+    /// Returns a copy for a method that HTTP serves by a route of its own, or not at all.
     Rpc withoutHttp() {
         return new Rpc(descriptor, kind, words, needs, Http.NEVER, quotas);
     }
 
-    /// For a unary method that carries or returns records: their bytes count too.
+    /// Returns a copy that also charges record bytes to a quota, for a unary method that carries or returns records.
     Rpc counting(QuotaKey bytes) {
         return new Rpc(descriptor, kind, words, needs, http, List.of(QuotaKey.REQUESTS_PER_SECOND, bytes));
     }
@@ -94,7 +94,7 @@ public record Rpc(
         return new Rpc(descriptor, kind, words, needs, http, List.of());
     }
 
-    /// "weirlog.v1.ProducerService/Append"
+    /// Returns the full name, such as `weirlog.v1.ProducerService/Append`.
     public String method() {
         return descriptor.getFullMethodName();
     }
@@ -112,7 +112,7 @@ public record Rpc(
         };
     }
 
-    /// "ProducerService.Append"
+    /// Returns a name such as `ProducerService.Append`.
     public String shortName() {
         return shortName(method());
     }

@@ -166,7 +166,7 @@ public final class RpcTable {
                 cluster(BalanceServiceGrpc.getDescribeRebalanceMethod(), Rpc.Kind.MONITORING, DESCRIBE));
     }
 
-    /// A backup has the names of all topics, and a restore adds users and rules.
+    /// All these calls need ALTER, because a backup shows the names of all topics, and a restore adds users and rules.
     private static Stream<Rpc> backups() {
         return Stream.of(
                 cluster(BackupServiceGrpc.getListBackupsMethod(), Rpc.Kind.READING, ALTER),
@@ -183,7 +183,7 @@ public final class RpcTable {
                 cluster(QuorumServiceGrpc.getAddControllerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(QuorumServiceGrpc.getRemoveControllerMethod(), Rpc.Kind.CHANGING, ALTER),
                 cluster(QuorumServiceGrpc.getHashMetadataMethod(), Rpc.Kind.READING, DESCRIBE),
-                // An export contains the password verifiers.
+                // An export needs ALTER, because it contains the password verifiers.
                 cluster(QuorumServiceGrpc.getExportMetadataMethod(), Rpc.Kind.CHANGING, ALTER));
     }
 
@@ -201,7 +201,7 @@ public final class RpcTable {
                 cluster(SettingsServiceGrpc.getAlterSettingsMethod(), Rpc.Kind.CHANGING, ALTER_CONFIGS));
     }
 
-    /// No quota applies, so that a client who has set its own too low can still change it.
+    /// No quota applies, so that a client who has set its own quota too low can still change it.
     private static Stream<Rpc> access() {
         return Stream.of(
                         open(AccessServiceGrpc.getLoginMethod()),

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A unary call of a client with a quota. It takes a turn as a request, and one more for the bytes that it writes.
+/// A unary call of a client with a quota. It waits for a turn at the request quota, and then at the write quota.
 ///
 /// ```
 /// headers --turn of the request--> started --message, turn of its bytes--> with its service
@@ -47,7 +47,7 @@ final class ThrottledCall<Q, R> extends ServerCall.Listener<Q> {
     private boolean waits;
     private boolean over;
 
-    /// @param writtenBytes returns what a request counts for the quota on writes
+    /// @param writtenBytes returns the bytes of a request that are charged to the write quota
     ThrottledCall(ServerCall<Q, R> call, ToLongFunction<Object> writtenBytes, OpenStreams streams) {
         this.call = new AbortableCall<>(call);
         this.writtenBytes = writtenBytes;

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 /// is recorded as silent.
 ///
 /// @param voters asks the active controller; completes normally, with nothing if it does not answer
-/// @param flapping follows the metadata
-/// @param times follow the metadata
+/// @param flapping detects replicas that keep leaving the in-sync sets
+/// @param times knows when each problem began
 public record ClusterStateCollector(
         TopicLookup topics,
         Controllers controllers,
@@ -60,8 +60,7 @@ public record ClusterStateCollector(
         return take(partitions).thenCombine(nodes.ask(topics.image()), Snapshot::withNodes);
     }
 
-    /// Takes a snapshot with node reports, but skips missing nodes. A dead host would delay every answer until the
-    /// timeout.
+    /// Takes a snapshot with node reports, but skips missing nodes, which would delay every answer until the timeout.
     public CompletableFuture<Snapshot> takeWithLiveNodes(Collection<TopicPartition> partitions) {
         return take(partitions)
                 .thenCompose(snapshot ->

@@ -53,7 +53,7 @@ public final class BrokerHistory {
         return () -> task.cancel(false);
     }
 
-    /// Writes the mean rates into each slot since the last sample: a skipped slot would dent the sum of all brokers.
+    /// Writes the mean rates into each time slot since the last sample: an empty slot would show as a dip in the total.
     synchronized void recordTraffic(Map<TopicId, Totals> counters) {
         long nowMillis = clock.millis();
         long nowSlot = nowMillis / SLOT_MILLIS;
@@ -97,7 +97,7 @@ public final class BrokerHistory {
                 new SeriesKey(name, ByteString.EMPTY), nowSlot(), (float) ready, (float) leased, (float) oldestSeconds);
     }
 
-    /// Returns the latest round; an incomplete one before the first.
+    /// Returns the latest measurement of group lags. Before the first one, the result is marked incomplete.
     public GroupLagRound groupLags() {
         return groupLags;
     }

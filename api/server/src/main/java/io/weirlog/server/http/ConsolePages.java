@@ -71,7 +71,7 @@ final class ConsolePages {
     /// The combined hash of the files that the index page refers to; empty until that page is first requested.
     private volatile String release = "";
 
-    /// @param call whose path begins with [#PREFIX]
+    /// @param call a request whose path begins with [#PREFIX]
     HttpAnswer answer(HttpCall call) {
         var path = call.path().substring(PREFIX.length());
         var asked = IN_RELEASE.matcher(path);

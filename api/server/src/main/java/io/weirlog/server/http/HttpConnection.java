@@ -129,7 +129,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void takeNext(ChannelHandlerContext context) {
         if (taking) {
-            return; // An answer was sent at once.
+            return; // A synchronous response has re-entered this method.
         }
         taking = true;
         while (!served && !entering && !next.isEmpty()) {
@@ -257,7 +257,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         var call = outcome.head.withBody(isTooLarge() ? Optional.empty() : Optional.of(body.toByteString()));
-        body = ByteString.newOutput(); // A resting connection holds no permit, so it must hold no body.
+        body = ByteString.newOutput(); // An idle connection holds no permit, so it must hold no body.
         work = Context.ROOT.withCancellation();
         executor.execute(work.wrap(() -> {
             var answer = answer(call);

@@ -44,7 +44,7 @@ final class HttpConnections<C> {
     }
 
     private record Place(InetAddress address, Optional<String> user, State state, long sinceMillis) {
-        /// Returns the user or the address whose share the place counts for.
+        /// Returns the user or the address that this slot is charged to.
         Object holder() {
             return user.isPresent() ? user.get() : address;
         }

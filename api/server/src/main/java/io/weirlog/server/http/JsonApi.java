@@ -35,7 +35,7 @@ public final class JsonApi {
     private final Masks masks;
     private final OriginCheck originCheck;
 
-    /// @param channel to the services of this node
+    /// @param channel a channel to the services of this node
     /// @param ownNames this node's host names, in lower case
     public JsonApi(Channel channel, Set<String> ownNames, HttpConfig config) {
         this.channel = channel;

@@ -67,7 +67,7 @@ record JsonFields(JsonObject object, String where) {
                     return OptionalLong.of(value);
                 }
             } catch (NumberFormatException e) {
-                // Reported below, like any other invalid value.
+                // The value is refused below, like any other invalid one.
             }
         }
         throw HttpRefusal.of("'" + name + "' of " + where + " must be a whole number between " + min + " and " + max);
@@ -85,7 +85,7 @@ record JsonFields(JsonObject object, String where) {
                 return duration;
             }
         } catch (IllegalArgumentException e) {
-            // Reported below, like any other invalid value.
+            // The value is refused below, like any other invalid one.
         }
         throw HttpRefusal.of("'" + name + "' must be a duration with its unit, such as 500ms or 5s, of "
                 + Units.showDuration(max) + " at most");

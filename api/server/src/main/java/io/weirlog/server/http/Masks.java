@@ -90,8 +90,8 @@ record Masks(Set<String> fields) {
                 && (bytes.byteAt(SCHEMA_BYTES) == '{' || bytes.byteAt(SCHEMA_BYTES) == '[');
     }
 
-    /// Empty if there is nothing to hide. Text that begins like JSON but is not valid is hidden as a whole if it may
-    /// name a field: it may be several documents, or one with a fault.
+    /// Returns the masked text, or empty if there is nothing to hide. Text that begins like JSON but is not valid is
+    /// hidden as a whole if it may name a field: it may be several documents, or one with a fault.
     ///
     /// @param level the number of JSON texts around this one
     private Optional<String> masked(String text, int level) {
@@ -108,7 +108,7 @@ record Masks(Set<String> fields) {
         var writer = new JsonWriter(shown);
         var hidden = false;
         try {
-            // Token by token: a tree would keep only the last of several fields with one name.
+            // Copy token by token, because a tree would keep only the last of several fields with the same name.
             int depth = 0;
             do {
                 var token = reader.peek();
@@ -124,12 +124,12 @@ record Masks(Set<String> fields) {
             }
             return hidden ? Optional.of(shown.toString()) : Optional.empty();
         } catch (IOException e) {
-            // Other formats begin with a quotation mark too, such as CSV. With a bracket after it, it is JSON as text.
+            // A leading quote alone may be CSV, which stays visible. A quote and a bracket begin JSON in a string.
             return hidden || !beginning.group(1).equals("\"") ? Optional.of(MASK) : Optional.empty();
         }
     }
 
-    /// Escapes can spell a name in many ways.
+    /// Returns whether the text contains a masked field's name, or JSON escapes that could spell one.
     private boolean mayNameAField(String text) {
         return fields.stream().anyMatch(text::contains)
                 || (text.indexOf('\\') >= 0

@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 /// name with the node's certificate.
 final class OriginCheck {
     private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|[0-9]+(\\.[0-9]+){3}");
-    /// The private domains of RFC 6761, RFC 6762 and ICANN's resolution 2024.07.29.06, and those of Kubernetes
-    /// services.
+    /// The private domains of RFC 6761, RFC 6762, ICANN's resolution 2024.07.29.06, and Kubernetes services.
     private static final List<String> PRIVATE_DOMAINS = List.of(".localhost", ".local", ".internal", ".svc");
 
     private final Set<String> ownNames;
@@ -38,7 +37,7 @@ final class OriginCheck {
         var host = hosts.stream().findFirst();
         var origins = call.headers().getAll(HttpHeaderNames.ORIGIN);
         boolean tls = call.peer().usesTls();
-        // Anybody on the network can forge a page without TLS, and browsers send client certificates for it too.
+        // With TLS, refuse http origins: such pages can be forged, and browsers send client certificates for them too.
         if (!origins.stream().allMatch(origin -> isOwn(origin, host) && (!tls || origin.startsWith("https:")))
                 || (origins.isEmpty() && isPartOfAnotherSite(call.headers()))) {
             throw HttpRefusal.of(403, "cross-origin requests may not access topics and records");
@@ -67,7 +66,7 @@ final class OriginCheck {
     private boolean isOwn(String origin, Optional<String> host) {
         int authority = origin.indexOf("://") + 3;
         if (authority < 3) {
-            return false; // A page without a site of its own, such as a file, calls itself null.
+            return false; // A page without a site, such as a local file, sends the origin "null".
         }
         var port = origin.startsWith("https:") ? ":443" : ":80";
         var site = withoutPort(origin.substring(authority), port);

@@ -77,7 +77,7 @@ record Query(Map<String, String> parameters) {
                 return OptionalLong.of(value);
             }
         } catch (NumberFormatException e) {
-            // Reported below, like any other invalid value.
+            // The value is refused below, like any other invalid one.
         }
         throw HttpRefusal.of("parameter '" + name + "' must be a whole number between " + min + " and " + max);
     }

@@ -53,8 +53,6 @@ final class RecordsJson {
         return new LinkedHashSet<>(List.of(names));
     }
 
-    // Writing.
-
     static AppendRequest request(String topic, JsonElement body) throws HttpRefusal {
         var fields = JsonFields.of(body, "the request", REQUEST_FIELDS);
         var request = AppendRequest.newBuilder().setTopic(topic).setRecords(records(fields));
@@ -194,7 +192,6 @@ final class RecordsJson {
         }
     }
 
-    /// Append results.
     static JsonObject result(AppendResult result) {
         var json = new JsonObject();
         json.addProperty("partition", result.getPartition());
@@ -231,8 +228,6 @@ final class RecordsJson {
             json.addProperty("repeated", true);
         }
     }
-
-    // Reading.
 
     /// @param recordsMax the limit on records; the next read returns the rest
     static JsonObject fetched(FetchedPartition fetched, int recordsMax, boolean base64) {

@@ -126,7 +126,7 @@ final class SearchCalls {
                 .json(scope.topic, page.base64);
     }
 
-    /// @param atEnd whether `ends` are those of the logs
+    /// @param atEnd whether `ends` are the current ends of the logs
     private JsonObject backward(Scope scope, Beginnings ends, boolean atEnd, Page page) throws HttpRefusal {
         var starts = listed(scope, ends.positions.keySet(), earliest());
         var search = new BackwardSearch(scope, starts, ends, page.recordsMax);
@@ -197,7 +197,7 @@ final class SearchCalls {
             return ends;
         }
         if (from.matches("[0-9]{1,18}")) {
-            // Partitions have different lengths, and begin at different offsets.
+            // Clamp the offset to each partition's range, because partitions begin and end at different offsets.
             long offset = Long.parseLong(from);
             var starts = listed(scope, partitions, earliest()).positions;
             ends.positions.replaceAll(

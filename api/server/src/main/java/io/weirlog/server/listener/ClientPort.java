@@ -12,6 +12,6 @@ public interface ClientPort {
 
     /// Binds the port. Called only if it is configured, and before the broker is registered.
     ///
-    /// @param address its port is 0 for any free one
+    /// @param address the address to bind; port 0 selects any free port
     ClientListener open(InetSocketAddress address, ServedBroker broker) throws IOException;
 }

@@ -60,7 +60,7 @@ public record ServedBroker(
         return dependencies.tls().listener(listener);
     }
 
-    /// Returns how long a client's next request has to wait.
+    /// Returns the throttle, which decides how long a client's next request has to wait.
     public Throttle throttle() {
         return bounds.throttle();
     }
@@ -82,7 +82,7 @@ public record ServedBroker(
             LocalGroups groups,
             LocalTransactions transactions,
             Queues queues) {
-        /// The services, called on behalf of that client.
+        /// Returns a channel that calls the gRPC services on behalf of the client.
         public Channel servicesFor(ClientIdentity client) {
             return ClientInterceptors.intercept(services, RequestOrigin.onBehalfOf(client));
         }

@@ -35,9 +35,9 @@ public final class AppendLatencies {
         }
     }
 
-    /// Empty if there were too few appends.
+    /// Returns the 99th percentile, or empty if there were too few appends.
     ///
-    /// @param samplesBack 1 counts the appends since the last sample
+    /// @param samplesBack how many samples to look back; 1 covers the appends since the last sample
     public synchronized OptionalLong p99Micros(int samplesBack) {
         return p99Micros(samples.get(Math.min(samplesBack, samples.size()) - 1), counts::get);
     }

@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 /// Times each stage of an append on this broker, and passes its result on.
 ///
 /// ```
-/// queue       handed to the partition's owner -> its turn to be written has come
+/// queue       handed to the partition's owner -> the write begins
 /// append      -> written
-/// replicate   -> as safe as its acks ask for: synced here, held by the replicas
-/// respond     -> the answer is in the network's hands
+/// replicate   -> as durable as `acks` requires: synced here, held by the replicas
+/// respond     -> the response is handed to the transport
 /// ```
 /// A refused append has no stages. The partition's owner calls the callbacks.
 final class AppendTimes implements AppendProgress {

@@ -18,7 +18,7 @@ public final class MethodMonitor {
         this.slowIsTold = slowIsTold;
     }
 
-    /// A request was answered.
+    /// Records an answered request.
     ///
     /// @param code `OK`, or an error name from a small fixed set
     /// @param nanos the time since the request arrived

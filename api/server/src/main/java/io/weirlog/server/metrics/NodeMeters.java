@@ -42,7 +42,7 @@ public final class NodeMeters implements AutoCloseable {
         refreshers.add(this::registerTasks);
     }
 
-    /// Tasks begin at any time. The registry warns of a counter that is registered twice.
+    /// Registers a counter for each new task. Known tasks are skipped, because the registry warns of duplicates.
     private void registerTasks() {
         for (var task : TaskFailures.all()) {
             if (tasks.add(task.name())) {

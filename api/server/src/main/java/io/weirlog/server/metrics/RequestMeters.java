@@ -67,7 +67,7 @@ final class RequestMeters implements AutoCloseable {
         meters.gauge("weirlog.request.memory.bytes", "Memory that requests hold", bytes, "kind", kind);
     }
 
-    /// An address had too many calls open.
+    /// Counts a call that was refused because its address had too many calls open.
     void refused() {
         refused.increment();
     }

@@ -17,8 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Measures the requests of all protocols and logs the slow ones. It allocates a few objects per request, none per
-/// record.
+/// Measures the requests of all protocols and logs the slow ones. It allocates per request, but never per record.
 public final class RequestMonitor implements AutoCloseable {
     private static final String PRODUCE = ProducerServiceGrpc.getProduceMethod().getFullMethodName();
     /// Long-polling methods. They wait as long as the client allows, so they are never logged as slow.
@@ -90,7 +89,7 @@ public final class RequestMonitor implements AutoCloseable {
         meters.memory(kind, bytes);
     }
 
-    /// An append on a Produce stream was answered.
+    /// Records an answered append of a Produce stream.
     ///
     /// @param code 0 on success, otherwise the problem's gRPC status code
     public void produced(int code, long nanos) {

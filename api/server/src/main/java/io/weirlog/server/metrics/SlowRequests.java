@@ -31,7 +31,7 @@ final class SlowRequests {
         return nanos >= slowNanos;
     }
 
-    /// A request of which only the method is known.
+    /// Logs a slow request, without details beyond its method and outcome.
     void call(String method, String outcome, RequestOrigin origin, long nanos) {
         var leftOut = logLimiter.take(System.nanoTime());
         if (leftOut.isEmpty()) {
@@ -52,7 +52,7 @@ final class SlowRequests {
                         others(leftOut.getAsLong()));
     }
 
-    /// An append to a partition that is led here.
+    /// Logs a slow append to a partition that this broker leads, with the time of each stage.
     void append(AppendTimes append, RequestOrigin origin) {
         var leftOut = logLimiter.take(System.nanoTime());
         if (leftOut.isEmpty()) {

@@ -21,7 +21,7 @@ public final class TopicRates implements AutoCloseable {
 
     private final ReplicaManager partitions;
     private final ScheduledFuture<?> sampling;
-    /// The oldest first.
+    /// The recent samples of the traffic counters, the oldest first.
     private final Deque<Sample> samples = new ArrayDeque<>();
 
     private record Sample(long atNanos, Map<TopicId, Totals> totals) {}
@@ -47,7 +47,7 @@ public final class TopicRates implements AutoCloseable {
     /// Returns the rates of the topics that had traffic.
     public synchronized Map<TopicId, Rates> now() {
         var first = samples.getFirst();
-        // Within the first second a single batch would look like a flood.
+        // Divide by at least a second, or a single batch right after the start would show as a huge rate.
         double seconds = Math.max(1, (System.nanoTime() - first.atNanos) / 1e9);
         var rates = new HashMap<TopicId, Rates>();
         partitions.traffic().totals().forEach((id, now) -> {
@@ -64,7 +64,7 @@ public final class TopicRates implements AutoCloseable {
         return rates;
     }
 
-    /// A topic that left this broker and came back begins at 0 again.
+    /// The rate is never negative, although a topic's counters restart at 0 when it leaves this broker and returns.
     private static double perSecond(long then, long now, double seconds) {
         return Math.max(0, now - then) / seconds;
     }

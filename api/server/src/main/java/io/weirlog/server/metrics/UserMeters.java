@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// Measures the clients of each user at this broker, over all protocols. Thread-safe.
 ///
-/// At most [#USERS_MAX] users have rows of their own. The others share those of [#OTHERS] until an idle user is
-/// forgotten.
+/// At most [#USERS_MAX] users have metric series of their own. The others share those of [#OTHERS] until an idle user
+/// is forgotten.
 public final class UserMeters implements AutoCloseable {
     private static final long IDLE_MINUTES = 10;
 
     static final int USERS_MAX = 500;
-    /// No user can have this name.
+    /// The label for all users beyond the limit. No real user can have this name.
     static final String OTHERS = "*";
 
     private final MeterRegistry registry;
@@ -106,21 +106,21 @@ public final class UserMeters implements AutoCloseable {
         return accounts.size() >= USERS_MAX ? others : open(user);
     }
 
-    /// The lock keeps the bound exact, and keeps the rows of a returning user from being removed with its old ones.
+    /// The lock enforces `USERS_MAX` exactly, and keeps a returning user's new meters from being removed with the old.
     private synchronized Account open(String user) {
         return accounts.size() >= USERS_MAX || user.equals(OTHERS)
                 ? accounts.getOrDefault(user, others)
                 : accounts.computeIfAbsent(user, _ -> new Account(user, registry));
     }
 
-    /// Counts a connection until the result is run, once.
+    /// Counts an open connection. The caller runs the result exactly once, when the connection closes.
     public synchronized Runnable connected(ClientIdentity client) {
         var connections = of(client).connections;
         connections.incrementAndGet();
         return connections::decrementAndGet;
     }
 
-    /// @param timers whose shutdown ends the checks
+    /// @param timers runs the periodic checks until it is shut down
     public void forgetIdleOn(ScheduledExecutorService timers) {
         var _ = Scheduler.every(Duration.ofMinutes(IDLE_MINUTES), timers, "user-meters", this::forgetIdle);
     }

@@ -29,8 +29,8 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
 
     /// @param topic the topic from which the job was read
     static DeadLetter of(QueueReply.DyingRange dying, String topic, ConsumedRecord job) {
-        // A kicked job keeps its first origin. Other headers with the prefix are removed, so they neither pile up nor
-        // mislead.
+        // A job that was retried from the dead topic keeps its first origin headers. Other headers with the prefix are
+        // removed, so they neither pile up nor mislead.
         boolean wasKicked = topic.equals(dying.deadTopic());
         var letter = content(job, wasKicked ? ORIGIN : Set.of());
         var range = dying.range();
@@ -55,7 +55,7 @@ record DeadLetter(Receipt receipt, Record record, long bytes) {
                 RecordCodec.encodedBytesMax(record));
     }
 
-    /// Returns the job of a letter, as it was put.
+    /// Restores the original job from a dead letter, so that it can return to its topic.
     static DeadLetter redriven(QueueReply.DyingRange dying, ConsumedRecord letter) {
         return of(dying, letter, content(letter, Set.of()));
     }

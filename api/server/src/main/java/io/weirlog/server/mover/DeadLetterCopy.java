@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/// Copies the dying jobs of one lease to their queue's dead topic, and redriven letters back to their topics. Blocks.
+/// Copies the failed ("dying") jobs of one lease to their queue's dead topic, and redriven dead letters back. Blocks.
 ///
 /// Each batch is written in one transaction with its receipts, so a job is dead if and only if its letter is committed
 /// (Q7). A job that cannot be copied stays dying, and is tried again.
@@ -64,7 +64,7 @@ final class DeadLetterCopy {
             MoverWrites writes) {}
 
     /// @param rest settles the jobs that were not copied
-    /// @param obstacles why some of them have to wait
+    /// @param obstacles why some of those jobs have to wait
     record Result(List<Settlement> rest, List<Obstacle> obstacles) {}
 
     DeadLetterCopy(Dependencies shared) {
@@ -99,7 +99,7 @@ final class DeadLetterCopy {
     }
 
     private boolean isAllowed(QueueReply.DyingRange dying, String topic) {
-        // A kicked job that dies again stays within the dead topic, so any configurer can answer for it.
+        // A job from the dead topic is copied within that topic, so any user who configured the queue can authorize it.
         var who = dying.configurer(
                 topic.equals(dying.deadTopic())
                         ? dying.settings().topics().keySet().stream()
@@ -111,7 +111,7 @@ final class DeadLetterCopy {
         return refusal.isEmpty();
     }
 
-    /// Clients can write letters too, and can add topics to the queue after the redrive was authorized.
+    /// Checks each dead letter's target: clients can forge dead letters, and add topics after a redrive was authorized.
     private void redrive(QueueReply.DyingRange dying, ConsumedRecord letter) {
         var job = DeadLetter.redriven(dying, letter);
         var later = job.receipt().settle(LATER);

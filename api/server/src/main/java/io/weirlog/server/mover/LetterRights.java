@@ -21,7 +21,7 @@ public final class LetterRights {
         this.authorizer = authorizer;
     }
 
-    /// Keeps all that access rules match, and no credential.
+    /// Returns the parts of the client's identity that access rules match, without any credential.
     public static Configurer configurer(ClientIdentity client) {
         var login = Configurer.Login.UNKNOWN;
         if (client.principal() instanceof Principal.User user && user.method() != LoginMethod.FORWARDED) {
@@ -47,8 +47,8 @@ public final class LetterRights {
 
     /// Returns why jobs of `topic` must not be copied to `deadTopic`.
     ///
-    /// A bare name may have had its rights from a token's roles, or from a cluster without logins. Its queue
-    /// must go on working, so a copy is refused only if it would show the record to that very user.
+    /// A user stored only by name may have had rights from a token's roles, or because logins were off. The
+    /// queue must keep working, so a copy is then refused only if it would reveal the record to that user.
     Optional<String> refusal(Configurer who, String topic, String deadTopic) {
         var client = client(who);
         boolean isKnown = who.login() != Configurer.Login.UNKNOWN;
@@ -64,7 +64,7 @@ public final class LetterRights {
                 : Optional.empty();
     }
 
-    /// Returns why letters of `deadTopic` must not be appended to `topic`.
+    /// Returns why the dead letters of `deadTopic` must not be appended to `topic`.
     Optional<String> redriveRefusal(Configurer who, String deadTopic, String topic) {
         var client = client(who);
         return may(client, Operation.READ, deadTopic) && may(client, Operation.WRITE, topic)

@@ -20,7 +20,7 @@ import java.util.concurrent.Semaphore;
 
 /// Wires `Put` and the movers of this broker.
 public final class MoverServices implements AutoCloseable {
-    /// A move takes a few mebibytes.
+    /// The number of concurrent moves is limited, because each needs a few mebibytes of memory.
     private static final int MOVES_IN_FLIGHT_MAX = 6;
     private static final int COPIES_IN_FLIGHT_MAX = 4;
 

@@ -23,7 +23,7 @@ import java.util.function.BiPredicate;
 /// They are Writes whose answers are not kept. A Write takes any idle producer, so a partition that lacks the marker of
 /// one move does not block the next, as it would with a transactional id for each mover.
 final class MoverWrites {
-    /// A crash leaves a transaction open for this long, and the steps that it wrote to wait meanwhile.
+    /// After a crash a transaction stays open this long, and blocks the `__delayed` partitions that it wrote to.
     static final long TIMEOUT_MILLIS = 10_000;
 
     private final AtomicWrites writes;
@@ -37,7 +37,7 @@ final class MoverWrites {
         this.targets = targets;
     }
 
-    /// A failure leaves the outcome unknown.
+    /// Writes the parts in one transaction. A failure leaves the outcome unknown.
     ///
     /// @param mayCommit gets each partition, and the leader epoch in which its records were appended
     CompletableFuture<WriteResponse> write(
@@ -53,7 +53,7 @@ final class MoverWrites {
     private CompletableFuture<AppendResponse> append(
             AppendRequest request, long sinceNanos, boolean alone, BiPredicate<TopicPartition, Integer> mayCommit) {
         var id = Uuids.partition(request.getTopicId(), request.getPartition()).orElseThrow();
-        // A leader whose disk hangs does not answer even at the request's timeout.
+        // Add a local timeout, because a leader whose disk hangs does not enforce the request's timeout.
         var append = logs.append(request).orTimeout(ProtoTimes.millis(request.getTimeout()), TimeUnit.MILLISECONDS);
         return targets.watched(id, sinceNanos, alone, append)
                 .thenCompose(response ->

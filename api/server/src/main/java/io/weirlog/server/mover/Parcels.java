@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Packs records into parcels, and turns parcels into the parts of a transaction.
+/// Packs delayed records into [Parcel]s, and turns parcels into the parts of a transaction.
 final class Parcels {
-    /// A single record may be larger.
+    /// The target size of a parcel. A single record may exceed it.
     private static final int BYTES_TARGET = 256 << 10;
 
     private Parcels() {}
@@ -80,7 +80,7 @@ final class Parcels {
                 RecordList.newBuilder().addAllRecords(entries.toList()).build());
     }
 
-    /// @param source the step that the parcels leave
+    /// @param source the partition of `__delayed` that the parcels leave
     static List<WritePlan.Part> parts(Move move, TopicPartition source, Targets targets) {
         Map<Integer, Stream<Record>> entries = new TreeMap<>();
         move.passed()

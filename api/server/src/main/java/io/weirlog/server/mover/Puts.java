@@ -82,7 +82,7 @@ public final class Puts {
         if (due.isAfter(now.plus(DELAY_MAX))) {
             throw ProblemException.invalid("records can be delayed by at most " + DELAY_MAX.toDays() + " days");
         }
-        // Rounding down would deliver early.
+        // Round the due time up, so that no record is delivered early.
         var call = new Call(
                 request,
                 due.isAfter(now) ? OptionalLong.of(due.plusNanos(999_999).toEpochMilli()) : OptionalLong.empty());
@@ -116,7 +116,7 @@ public final class Puts {
         private final long deadlineNanos = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(ServiceBuilder.waitMillis(MoverWrites.TIMEOUT_MILLIS));
         private final PutRequest request;
-        /// Empty if the records are due now.
+        /// The time at which the records are due; empty if they are due now.
         private final OptionalLong dueMillis;
         private final HeldRequest held;
 
@@ -172,11 +172,11 @@ public final class Puts {
             int step = DelaySteps.stepFor(dueMillis.orElseThrow() - System.currentTimeMillis());
             var part = Parcels.inStep(
                     new TopicPartition(steps, step), parcels.stream().map(DelayCodec::encode));
-            // The append is charged to no client, so the request keeps its memory.
+            // The append is charged to no client, so the request's memory stays reserved during the write.
             return write(List.of(part), broker.brokerLogs().withAppends(this::appendWithinQuota), () -> {});
         }
 
-        /// The quota applies this late so that a repeated request still gets its answer.
+        /// Checks the storage quota only at the append, so that a retry of a completed request still gets its answer.
         private CompletableFuture<AppendResponse> appendWithinQuota(AppendRequest append) {
             var full = broker.appends().quotas().problem(request.getTopic());
             return full.isPresent()

@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
 final class StepRunner implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
     private static final Backoff BACKOFF = new Backoff(20, 1_000);
-    /// Every change of a leader causes a few failures.
+    /// Warnings begin only at this many failures, because every leader change causes a few.
     private static final int FAILURES_QUIET = 10;
-    /// Arrivals within this time are read together.
+    /// Records that arrive within this time are read together.
     private static final long GATHER_MILLIS = 50;
-    /// Each deletion costs a sync on all replicas.
+    /// Moved records are deleted only this often, because each deletion costs a sync on all replicas.
     private static final long DELETION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Leadership step;
@@ -42,7 +42,7 @@ final class StepRunner implements Runnable {
     private volatile CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
     private long deletedNanos = System.nanoTime() - DELETION_INTERVAL_NANOS;
 
-    /// @param turns bounds how many steps have records in memory
+    /// @param turns bounds how many partitions of `__delayed` have records in memory
     record Dependencies(
             ReplicaManager partitions, Targets targets, MoverWrites writes, DelayedCounts counts, Semaphore turns) {}
 

@@ -46,7 +46,7 @@ final class Targets {
     private final Cache<TopicPartition, Failure> failures =
             CacheBuilder.newBuilder().expireAfterWrite(REMEMBERED_MAX).build();
 
-    /// The search for a successor passes all topics, and millions of parcels may need it.
+    /// Caches where the records of deleted topics go. A search scans all topics, and millions of records may need one.
     private final Cache<Lookup, Target> deleted =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
 
@@ -75,8 +75,8 @@ final class Targets {
                 : new Target.Unavailable();
     }
 
-    /// Parcels wait while their topic can be restored. They follow only a finished restore, because an unfinished one
-    /// may be deleted and begun again.
+    /// Delayed records wait while their deleted topic can be restored. They go to the restored topic only when the
+    /// restore has finished, because an unfinished one may be deleted and begun again.
     private static Target ofDeleted(MetadataImage image, Parcel.Address address) {
         var id = address.partition();
         var successor = RestoredTopics.successor(image, id.topicId(), address.topic());
@@ -110,7 +110,7 @@ final class Targets {
                 || System.nanoTime() - failure.untilNanos() >= 0;
     }
 
-    /// A move cannot leave out a step that fails, so it waits for that step without writing to the others.
+    /// A move cannot skip a failing partition of `__delayed`, so it waits for that one without writing to the others.
     ///
     /// @throws IllegalStateException if the partition is not available
     void requireAvailable(TopicPartition id) {
@@ -148,7 +148,7 @@ final class Targets {
         });
     }
 
-    /// The time also grows with the outage, because each failed move leaves aborted records in its other partitions.
+    /// Backs off from a partition, longer as its outage lasts: each failed move leaves aborted records in the others.
     private void avoid(TopicPartition id, LeaderEpoch epoch, long sinceNanos) {
         long now = System.nanoTime();
         var former = failures.getIfPresent(id);

@@ -46,7 +46,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
 
     /// This time is enough for a handshake, a call and its refusal.
     private static final long TURN_AWAY_MILLIS = 1_000;
-    /// Enough for a handshake, a login and a change of the metadata.
+    /// This time is enough for a handshake, a login and a change of settings.
     private static final long SETTINGS_ONLY_MILLIS = 10_000;
 
     /// The limits of the node's own configuration.
@@ -141,7 +141,7 @@ public final class ClientConnections implements ServerInterceptor, AutoCloseable
         return place::close;
     }
 
-    /// At a limit the new connection replaces one that has not logged in. Both count until that one is closed.
+    /// Admits a connection. At a limit it evicts one that has not logged in, and both count until that one has closed.
     public Entry tryEnter(ClientIdentity client) {
         var counted = Optional.of(client);
         boolean replaces = !addresses.tryTake(counted, 1);

@@ -18,7 +18,7 @@ import java.time.Duration;
 /// Large slices go by `sendfile` if the client accepts large frames and there is no TLS. All others are read once, into
 /// the memory that the socket or the TLS engine reads.
 final class ClientSocket extends NioSocketChannel {
-    /// A region costs two system calls for each frame, and one to load it.
+    /// Smaller slices are copied, because `sendfile` costs two system calls for each frame, and one to load the slice.
     private static final int REGION_BYTES_MIN = 64 << 10;
 
     private final ByteBufAllocator allocator = new Allocator();
@@ -64,7 +64,7 @@ final class ClientSocket extends NioSocketChannel {
         return copy.writerIndex(length);
     }
 
-    /// The frame size belongs to the network thread. A stale value costs only speed.
+    /// Reads the frame size without synchronization with the network thread. A stale value costs only speed.
     private boolean acceptsRegions() {
         var http = pipeline().get(Http2ConnectionHandler.class);
         return http != null

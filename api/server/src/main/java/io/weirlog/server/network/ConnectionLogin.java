@@ -6,8 +6,8 @@ import io.weirlog.server.request.ClientIdentity;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Tracks whether a gRPC connection has had a call with a login, at a port that requires one. Until then the connection
-/// gives way to others, and its calls count in the memory of clients without a login. Calls of open methods always do.
+/// Tracks whether a gRPC connection has logged in, at a port that requires it. Until then the connection can be
+/// evicted, and its calls are charged to the memory of unauthenticated clients, as methods without a login always are.
 final class ConnectionLogin {
     private static final AttributeKey<ConnectionLogin> KEY = AttributeKey.valueOf("weirlog-connection-login");
 
@@ -31,7 +31,7 @@ final class ConnectionLogin {
         channel.attr(KEY).set(new ConnectionLogin(client, connections.loginMemory(), logins.isOpen(), keepPlace));
     }
 
-    /// Empty at a port that requires no login.
+    /// Returns the connection's login state; empty at a port that requires no login.
     static Optional<ConnectionLogin> of(Channel channel) {
         return Optional.ofNullable(channel.attr(KEY).get());
     }
@@ -40,7 +40,7 @@ final class ConnectionLogin {
         return isOpen.test(method);
     }
 
-    /// Returns the memory of a call; empty if it counts as a user's.
+    /// Returns the call's share of the memory for unauthenticated clients; empty if the call is charged to a user.
     Optional<EvictingPool.Holder> enter(String method, Runnable onEviction) {
         return loggedIn && !isOpen(method) ? Optional.empty() : Optional.of(memory.enter(client, onEviction));
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Counts the memory that the transport holds for one call's requests. Runs on the connection's thread.
 ///
 /// ```
-/// DATA frames ──> arriving ──> complete ──> nobody's, or the service's own account
+/// DATA frames ──> arriving ──> complete ──> freed, or counted by the service
 ///                 not a whole  until the next message is complete, or the call ends:
 ///                 message yet  the service has it, and nothing counts it there
 /// ```
@@ -31,7 +31,7 @@ public final class InboundRequest extends ServerStreamTracer {
 
     /// The memory of a call without its messages, assuming headers of the maximum size.
     private static final int CALL_BYTES = 16 * 1024;
-    /// Room for the largest messages of SCRAM.
+    /// The request size limit of methods that need no login. It fits the largest SCRAM messages.
     static final int OPEN_BYTES_MAX = 20 * 1024;
 
     /// The call that is being served, if it came over the network.
@@ -58,7 +58,7 @@ public final class InboundRequest extends ServerStreamTracer {
     private long endedNanos;
     private boolean answerHeld;
     private long heldNanos;
-    /// Another thread also sets this field.
+    /// Whether the method takes a single request message. It is volatile because another thread also sets it.
     private volatile boolean oneMessage;
 
     private volatile boolean compressed;
@@ -98,18 +98,18 @@ public final class InboundRequest extends ServerStreamTracer {
         return context.withValue(KEY, this);
     }
 
-    /// Ends the call. Any thread.
+    /// Ends the call with the problem. May be called from any thread.
     void refuse(Problem problem) {
         connection.refuse(this, problem, Http2Error.CANCEL);
     }
 
     /// Ends the call and frees its unsent responses. If the problem waits behind these, the client sees `UNAVAILABLE`
-    /// instead. Any thread.
+    /// instead. May be called from any thread.
     public void discard(Problem problem) {
         connection.refuse(this, problem, Http2Error.REFUSED_STREAM);
     }
 
-    /// Counts the call in the memory of clients without a login, unless it is a user's.
+    /// Charges the call to the memory for unauthenticated clients, unless it comes from a logged-in user.
     void awaitLogin(ConnectionLogin login) {
         open = login.isOpen(method);
         Supplier<Problem> full = () -> ServerProblems.overloaded("memory for requests without a login");
@@ -142,7 +142,7 @@ public final class InboundRequest extends ServerStreamTracer {
         return ServerProblems.invalidRequest("a request without a login may have " + OPEN_BYTES_MAX + " bytes");
     }
 
-    /// Until the turn, counts the call's bytes as the turn's memory instead of the connection's. Thread-safe.
+    /// While the call waits for its quota, charges its bytes to the quota's memory, not the connection's. Thread-safe.
     public void park(Turn turn) {
         var budget = new Budget(turn.memory(), () -> ServerProblems.quotaExceeded(turn.quota(), turn.expectedWait()));
         connection.execute(() -> {
@@ -201,7 +201,7 @@ public final class InboundRequest extends ServerStreamTracer {
         streamId = newStreamId;
     }
 
-    /// A frame has come; gRPC has not seen it yet.
+    /// Counts a frame that has arrived, before gRPC sees it.
     void arrived(int bytes) {
         arriving += bytes;
         frames++;

@@ -25,11 +25,10 @@ import java.util.function.Predicate;
 /// port registers this object twice: for its connections ([#watch]) and its calls ([#newServerStreamTracer]).
 /// Thread-safe.
 public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
-    /// At 8 MiB, the largest request by default, a link of half a megabit per second is fast enough.
+    /// This time lets a request of 8 MiB, the default maximum, arrive over a link of half a megabit per second.
     private static final Duration REQUEST_TIME_MAX = Duration.ofMinutes(3);
 
-    /// The connection on which this thread is opening a call. gRPC requests the call's tracer without identifying the
-    /// connection.
+    /// The connection on which this thread is opening a call. gRPC does not pass it when it asks for the call's tracer.
     static final ThreadLocal<InboundRequests> OPENING = new ThreadLocal<>();
 
     private static final ServerStreamTracer UNWATCHED = new ServerStreamTracer() {};
@@ -70,12 +69,12 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
 
     /// Must be called for each connection before it is read from.
     ///
-    /// @param hasPlace false if it was refused
+    /// @param hasPlace false if the connection was refused
     public void connected(Channel channel, ClientIdentity client, boolean hasPlace) {
         logins.ifPresent(required -> ConnectionLogin.begin(channel, client, required, hasPlace));
     }
 
-    /// Returns the interceptor that must see the calls whose logins were accepted, and no others except open ones.
+    /// Returns the interceptor that must see exactly the calls that have passed their login or need none.
     public static ServerInterceptor admitting() {
         return new ServerInterceptor() {
             @Override

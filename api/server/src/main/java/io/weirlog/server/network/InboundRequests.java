@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A call that exceeds a limit gets a gRPC error and then a reset, because the client may still be sending.
 final class InboundRequests extends Http2FrameListenerDecorator {
-    /// A connection that holds at most this much is not charged. Most requests are smaller, and so avoid the shared
-    /// counter.
+    /// A connection that holds at most this much is not charged, so most requests avoid the shared counter.
     private static final int FREE_BYTES = 4 * 1024;
     /// Memory is taken in pieces of this size.
     private static final int PIECE_BYTES = 64 * 1024;
@@ -56,7 +55,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
     private final long requestNanosMax;
     private Optional<ClientIdentity> client = Optional.empty();
     private @Nullable InboundRequest opened;
-    /// Null until the first call arrives.
+    /// The connection's handler context; null until the first call arrives.
     private volatile @Nullable ChannelHandlerContext own;
 
     private long heldBytes;
@@ -160,7 +159,7 @@ final class InboundRequests extends Http2FrameListenerDecorator {
         return request;
     }
 
-    /// Any thread: frees the stream of a call that is over, though its client keeps its own side open.
+    /// Resets the stream of a finished call whose client keeps its own side open. May be called from any thread.
     void reset(InboundRequest request) {
         execute(() -> {
             var context = Objects.requireNonNull(own);

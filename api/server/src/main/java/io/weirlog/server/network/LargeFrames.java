@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// [InboundRequestLimiter] can count it. Slow links never do: gRPC considers a client dead if no complete frame
 /// arrives.
 ///
-/// The first handler that sees plain text. It changes no byte, and leaves all errors to HTTP/2's decoder.
+/// This is the first handler after TLS. It changes no byte, and leaves all errors to HTTP/2's decoder.
 final class LargeFrames extends ChannelInboundHandlerAdapter {
     static final int BYTES_MAX = 256 << 10;
     /// A connection is fast if it transfers this many bytes within a second.
@@ -43,7 +43,7 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
     /// The partly received payload of a large frame, in a buffer of its full size.
     private @Nullable ByteBuf payload;
 
-    /// @param places one for each connection that may have large frames
+    /// @param places has a permit for each connection that may have large frames
     /// @param announce tells the client that it may send frames of [#BYTES_MAX]
     LargeFrames(Semaphore places, ByteBufAllocator allocator, Runnable announce, LongSupplier nanoTime) {
         this.places = places;
@@ -83,7 +83,7 @@ final class LargeFrames extends ChannelInboundHandlerAdapter {
             }
             allowIfFast(count);
         } catch (OutOfMemoryError e) {
-            // The rest of this read is lost. gRPC would read on until its GOAWAY is written, across the gap.
+            // Close at once: the rest of this read is lost, and gRPC would parse on until its GOAWAY is written.
             var _ = context.close();
             throw e;
         } finally {

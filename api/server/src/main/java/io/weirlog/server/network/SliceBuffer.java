@@ -32,7 +32,7 @@ final class SliceBuffer extends CompositeByteBuf {
         this.length = source.length();
         writerIndex(length);
         synchronized (this) {
-            // A stopped event loop rejects the task, and then no share must exist.
+            // Schedule first: a stopped event loop rejects the task, which would leak the reference to the slice.
             deadline = channel.eventLoop().schedule(this::beginMove, fileHeldMax.toNanos(), TimeUnit.NANOSECONDS);
             slice = source.share();
         }
@@ -59,7 +59,7 @@ final class SliceBuffer extends CompositeByteBuf {
         return slice.transferTo(from, count, target);
     }
 
-    /// Netty's debug log prints the first bytes of each frame.
+    /// This accessor must work, because Netty's debug log prints the first bytes of each frame.
     @Override
     public synchronized byte getByte(int index) {
         var one = ByteBuffer.allocate(1);
@@ -92,7 +92,7 @@ final class SliceBuffer extends CompositeByteBuf {
         throw new UnsupportedOperationException("the bytes are in a file");
     }
 
-    /// The pages may have left the cache by now. So the read holds neither the network thread nor the lock.
+    /// Starts copying the slice to memory, outside the network thread and the lock, as the read may wait for the disk.
     private synchronized void beginMove() {
         if (refCnt() > 0) {
             var source = slice.share();

@@ -74,9 +74,9 @@ final class AdminServices implements BrokerPart {
                 broker.executor);
     }
 
-    /// Starts nothing without an archive.
+    /// Starts the periodic checkpoints, if the broker has an archive.
     ///
-    /// @param services without interceptors: a restore is authorized as a whole, and a checkpoint has no user
+    /// @param services have no interceptors: a restore is authorized as a whole, and a checkpoint has no user
     private static Optional<BackupContext> startCheckpoints(
             BrokerContext broker, List<ServerServiceDefinition> services) throws NodeStartException {
         var archive = broker.storage.archive();

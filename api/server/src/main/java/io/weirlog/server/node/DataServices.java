@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// Wires appends and reads, with the transactions that each append consults.
 final class DataServices implements BrokerPart {
-    /// Bounds the batches that have no answer yet.
+    /// Bounds the memory of the batches that have no answer yet.
     final RequestMemory memory;
     /// Bounds the answers that clients have not read yet.
     final RequestMemory unread;

@@ -84,8 +84,7 @@ final class DiskWatchdog implements AutoCloseable {
         resources.opened((AutoCloseable) () -> registry.remove(gauge));
     }
 
-    /// Runs the listener after each check of the disks, until the result is closed. The listener must not wait for a
-    /// disk.
+    /// Runs the listener after each check of the disks, until the result is closed. It must not wait for a disk.
     AutoCloseable afterEachLook(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
@@ -99,8 +98,7 @@ final class DiskWatchdog implements AutoCloseable {
                 .reduce((one, other) -> one + "; " + other);
     }
 
-    /// Times a small write and sync. An I/O error counts as a response: the logs detect failed and full disks
-    /// themselves.
+    /// Times a small write and sync. An I/O error counts as a response, because the logs detect failed and full disks.
     private static final class Probe implements Runnable {
         private final Path file;
         private final DiskWatch watch;

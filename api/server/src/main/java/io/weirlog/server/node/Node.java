@@ -281,7 +281,7 @@ public final class Node implements AutoCloseable {
                 .orElseGet(() -> advertisedHost(config));
     }
 
-    /// An address at which a node reaches itself.
+    /// Returns the address at which a node reaches itself: the bound host, or loopback if that is a wildcard.
     private static String reachable(String boundHost) {
         return isWildcard(boundHost) ? InetAddress.getLoopbackAddress().getHostAddress() : boundHost;
     }

@@ -95,8 +95,8 @@ final class NodeArchive implements AutoCloseable {
         downloads = pool("weirlog-download-", config.readThreads());
     }
 
-    /// Begins to watch the marker. Only a cluster's first start with a store waits for it, because topics cannot be
-    /// archived before the claim.
+    /// Begins to watch the marker object that claims the cluster's folder. Only a cluster's first start with a store
+    /// waits for the claim, because topics cannot be archived before it.
     void watchMarker(MetadataImage current) throws InterruptedException {
         if (current.archivePrefix().isEmpty()) {
             var tried = new CountDownLatch(1);
@@ -109,7 +109,7 @@ final class NodeArchive implements AutoCloseable {
 
     private void claim() {
         if (config.location() instanceof StoreLocation.Folder(var root)) {
-            // The marker reports a folder that could not be created.
+            // Ignore a failure here: the ownership check below reports a folder that could not be created.
             var _ = root.toFile().mkdirs();
         }
         ownership.tick();
@@ -189,7 +189,7 @@ final class NodeArchive implements AutoCloseable {
                 uploading().risk());
     }
 
-    /// Exists after [#startUploads].
+    /// May be called only after [#startUploads].
     UploadFlushes.Local uploading() {
         return uploading.orElseThrow();
     }

@@ -74,7 +74,7 @@ final class NodeBroker implements AutoCloseable {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile @Nullable BrokerLifecycleManager lifecycle;
-    /// Null until the broker serves clients.
+    /// Tracks whether the replicas are back in sync; null until the broker serves clients.
     private volatile @Nullable CatchUp catchUp;
     private volatile @Nullable LateDisks lateDisks;
 
@@ -235,8 +235,7 @@ final class NodeBroker implements AutoCloseable {
         return late;
     }
 
-    /// Waits a limited time, because the broker may have been fenced again. It then serves clients but reports not
-    /// ready.
+    /// Waits a limited time, since the broker may be fenced again. It then serves clients but reports not ready.
     private void awaitUnfencedInMetadata() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + UNFENCED_WAIT_MAX.toNanos();
         var image = metadata.feed().image();

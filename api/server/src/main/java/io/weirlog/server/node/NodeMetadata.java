@@ -151,7 +151,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
             var liveness = config.cluster().liveness();
             var gate = new EraGate(quorum.get()::role, quorum.get()::submit, feed::image);
             var controller = resources.opened(new Controller(
-                    // Sessions must not run out before the brokers' heartbeats can arrive.
+                    // Stay inactive until the port is open, or sessions would expire before heartbeats can arrive.
                     () -> listening ? quorum.get().role() : new QuorumRole.Searching(),
                     gate,
                     feed,
@@ -321,7 +321,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     /// Returns the readiness of a controller-only node, which depends on its role in the quorum.
     Readiness.State readiness() {
         return switch (quorum.map(MetadataQuorum::role).orElseGet(QuorumRole.Searching::new)) {
-            // An active controller hands over by itself if the others' disks are faster.
+            // An active controller is ready despite a slow disk: it resigns by itself if the others' disks are faster.
             case QuorumRole.Active _ -> new Readiness.State.Ready();
             case QuorumRole.Following _ ->
                 disks.problem()

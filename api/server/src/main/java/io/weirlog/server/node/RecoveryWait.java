@@ -25,7 +25,7 @@ record RecoveryWait(
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(2);
 
     /// @param recovered how many partitions are open
-    /// @param description for a message
+    /// @param description the progress as text, for messages
     record Progress(int recovered, String description) {}
 
     @FunctionalInterface

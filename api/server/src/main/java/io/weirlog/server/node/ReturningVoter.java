@@ -95,7 +95,7 @@ record ReturningVoter(VoterCalls calls, Path directory, List<NodeConfig.Controll
                     || !active.get().voters().contains(calls.identity().nodeId())) {
                 return active.isPresent();
             }
-            // A voter that is in sync is a replacement with this node's id.
+            // Do not remove a voter that is in sync: it is a replacement that has this node's id.
             boolean isMissed =
                     service.describeQuorum(DescribeQuorumRequest.getDefaultInstance()).getControllersList().stream()
                             .anyMatch(voter -> voter.getNodeId() == self && voter.hasInSync() && !voter.getInSync());

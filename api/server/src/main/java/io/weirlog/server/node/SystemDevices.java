@@ -38,7 +38,7 @@ import java.util.concurrent.Executor;
 
 /// The real devices of a broker: its locked and watched data directories, and its connections to other replicas.
 final class SystemDevices implements BrokerDevices, AutoCloseable {
-    /// Small objects make thousands of blocks, which must not take the descriptors that `OpenFileLimit` leaves spare.
+    /// Limits the archive cache's open files. It may have thousands, which would use up the spare file descriptors.
     private static final int CACHE_FILES_OPEN_MAX = 256;
 
     private final ResourceStack resources = new ResourceStack();

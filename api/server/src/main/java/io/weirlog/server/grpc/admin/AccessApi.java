@@ -138,7 +138,7 @@ public final class AccessApi {
         var credentials = request.getVerifiersCount() == 0 && request.getKeptMechanismsCount() > 0
                 ? Map.<ScramMechanism, ScramCredential>of()
                 : AccessTranslation.credentials(request.getVerifiersList());
-        // The former password must not work by another mechanism.
+        // Delete the verifiers of all mechanisms that are not kept, or the old password would still work with them.
         var deleted = EnumSet.allOf(ScramMechanism.class);
         request.getKeptMechanismsList().forEach(kept -> deleted.remove(AccessTranslation.mechanism(kept)));
         return proposals.propose(

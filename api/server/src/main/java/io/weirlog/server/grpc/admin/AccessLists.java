@@ -141,7 +141,7 @@ final class AccessLists {
         return Base64.getUrlEncoder().encodeToString(last.toByteArray());
     }
 
-    /// The last item of the page before, if there was one.
+    /// Decodes a page token into the last item of the previous page; empty for the first page.
     static <M, K> Optional<K> last(String pageToken, Parser<M> parser, Function<M, K> key) {
         if (pageToken.isEmpty()) {
             return Optional.empty();

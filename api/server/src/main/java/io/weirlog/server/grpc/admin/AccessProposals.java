@@ -90,14 +90,14 @@ final class AccessProposals {
         return change;
     }
 
-    /// Proposes a request for a new token, after an expired one has made room for it.
+    /// Revokes the expired token, if any, to make room, and then proposes the request for a new token.
     <R> CompletableFuture<R> proposeInPlaceOf(
             Optional<AccessToken> expired, ByteString requestId, AccessRequest request, LongFunction<R> answer) {
-        var id = MetadataRequests.id(requestId); // It depends on the caller, whom only this thread knows.
+        var id = MetadataRequests.id(requestId); // The id depends on the caller, known only on this thread.
         return evict(expired).thenCompose(_ -> propose(id, request, answer));
     }
 
-    /// Never fails: the machine decides later whether there is room.
+    /// Revokes the expired token and ignores a failure: the state machine checks later whether the new token fits.
     private CompletableFuture<Void> evict(Optional<AccessToken> expired) {
         return expired.isEmpty()
                 ? CompletableFuture.completedFuture(null)

@@ -221,7 +221,7 @@ public final class AdminApi {
     private CreateTopicResponse created(String name, MetadataReply.TopicCreated created, CallRights rights) {
         var topic = topics.image().topic(created.id());
         if (topic.isEmpty()) {
-            // A retry under the same request id, after somebody has deleted the topic again.
+            // The request is a retry with the same id, and the topic was deleted after the first attempt.
             throw new ProblemException(ServerProblems.unknownTopic(name));
         }
         openings.await(topic.get());

@@ -47,7 +47,7 @@ public final class BalanceApi {
     private final BalanceCalls brokers;
     private final LiveConfig config;
     private final Executor executor;
-    /// The plan of a large cluster takes seconds and much memory.
+    /// Allows one plan at a time, because the plan of a large cluster takes seconds and much memory.
     private final Semaphore planner = new Semaphore(1, true);
 
     private record Preview(Survey survey, ClusterLoad load, BalancePlan.Planned plan) {}

@@ -105,8 +105,7 @@ final class CoordinatorAnswers {
                         TransactionState.TRANSACTION_STATE_COMMITTING,
                         TransactionState.TRANSACTION_STATE_ABORTING))
                 .build();
-        // List in the root context, without the caller's rights: the begin times of hidden transactions are reported
-        // too.
+        // List without the caller's rights, because the begin times of hidden transactions are reported too.
         var listed = CompletableFuture.completedFuture(request)
                 .thenComposeAsync(transactions::listTransactions, Context.ROOT::run);
         return soon(listed)

@@ -44,7 +44,7 @@ final class HistoryCalls {
 
     CompletableFuture<DescribeHistoryResponse> describeHistory(DescribeHistoryRequest request) {
         var image = topics.image();
-        // Traffic adds up. A group or queue is measured twice in a slot when its coordinator moves.
+        // Traffic is summed. Groups and queues take the maximum: two brokers measure them when a coordinator moves.
         BinaryOperator<Float> merge = request.hasGroupId() || request.hasQueue() ? Math::max : Float::sum;
         return brokers.history(image, question(image, request).build()).thenApply(answers -> {
             var given = answers.given().values();

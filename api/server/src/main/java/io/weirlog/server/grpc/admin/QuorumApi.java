@@ -107,8 +107,7 @@ public final class QuorumApi {
         return quorum.orElseThrow(() -> new ProblemException(noneActive("no active controller is known")));
     }
 
-    /// The controllers as the active one sees them; empty if it is not known or does not answer soon. Always
-    /// completes normally.
+    /// Returns the voters as the active controller sees them; empty if it is unknown or slow. The future never fails.
     public CompletableFuture<Optional<Voters>> voters() {
         try {
             return describeQuorum(DescribeQuorumRequest.getDefaultInstance())
@@ -270,7 +269,7 @@ public final class QuorumApi {
         pieces.begin();
     }
 
-    /// Sends as fast as the reader takes it, and holds no thread meanwhile.
+    /// Sends a metadata snapshot as fast as the client reads it, without blocking a thread.
     private static final class SnapshotPieces {
         private final long index;
         private final byte[] snapshot;

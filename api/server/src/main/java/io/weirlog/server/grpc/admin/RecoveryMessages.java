@@ -19,7 +19,7 @@ import java.util.List;
 
 /// Translates the status of a recovery for clients.
 ///
-/// @param answers with the logs of the conflicts, and the state of the archive
+/// @param answers the brokers' reports, which include the conflicting logs and the state of the archive
 record RecoveryMessages(MetadataImage image, RecoveryStatus status, BrokerReports.Answers answers) {
     private static final int LISTED_MAX = 1_000;
 

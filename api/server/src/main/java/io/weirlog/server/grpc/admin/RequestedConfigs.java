@@ -78,7 +78,7 @@ final class RequestedConfigs {
                     .forEach(
                             (name, value) -> LenientConfigs.problem(name, value).ifPresent(problems::add));
         } else if (machineIsLenient()) {
-            // The factor is below 1 if it is illegal or the topic is unknown. The machine reports both.
+            // The replication factor is below 1 if it is illegal or the topic is unknown. Both are refused later.
             problems.addAll(ConfigRules.strictProblems(
                     configs, replicationFactor < 1 ? Integer.MAX_VALUE : replicationFactor, image.featureLevel()));
         }

@@ -43,7 +43,7 @@ final class RoleCalls {
                 index -> DeleteRoleResponse.newBuilder().setMetadataIndex(index).build());
     }
 
-    /// A grant can lock its author out too, through a rule that denies.
+    /// A grant needs the lockout check too, because the role may have a rule that denies the caller access.
     CompletableFuture<GrantRoleResponse> grantRole(GrantRoleRequest request) {
         return proposals.propose(
                 request.getRequestId(),

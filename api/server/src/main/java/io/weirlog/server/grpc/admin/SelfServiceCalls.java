@@ -139,7 +139,7 @@ final class SelfServiceCalls {
                 "this call is about your own user, so it needs a login"));
     }
 
-    /// The machine checks this too, but only after the request, of up to a megabyte, has entered the metadata's log.
+    /// Refuses early: the state machine would do so only after the request, of up to a megabyte, is in its log.
     private static void refuse(Optional<String> problem) {
         if (problem.isPresent()) {
             throw new IllegalArgumentException(problem.get());

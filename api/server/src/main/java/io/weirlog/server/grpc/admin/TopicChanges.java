@@ -92,8 +92,7 @@ final class TopicChanges {
         return requests.propose(command, MetadataReply.Done.class, request.getName(), _ -> {
             committed.run();
             if (namesImporting(request)) {
-                // Wait for the leaders: writers start right after the response, and a stale leader's refusal would be
-                // final.
+                // Wait for the leaders: writers start at once, and a stale leader's refusal would be final.
                 topics.image().topic(request.getName()).ifPresent(openings::await);
             }
             var answer = AlterTopicResponse.newBuilder()
@@ -210,7 +209,7 @@ final class TopicChanges {
                 .thenComposeAsync(refusals -> reassign(requestId, request, moves, refusals), call);
     }
 
-    /// A repeated request may meet other damage. The remembered results would then belong to other moves.
+    /// Derives an id from the partitions: a retry may move other replicas, and must not get the stored results.
     private static RequestId idOfPart(RequestId whole, List<ReplicaMove> part) {
         var name = whole + " " + part.stream().map(ReplicaMove::partition).toList();
         return new RequestId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)), whole.owner());

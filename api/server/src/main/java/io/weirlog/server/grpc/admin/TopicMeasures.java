@@ -72,7 +72,7 @@ final class TopicMeasures {
     }
 
     /// Returns the problem counts by topic id. Unchanged topics keep their object in a new image and are not recounted.
-    @SuppressWarnings("ReferenceEquality") // To compare all partitions would cost what this saves.
+    @SuppressWarnings("ReferenceEquality") // Comparing all partitions would cost as much as recounting.
     private Map<TopicId, Troubled> troubled(MetadataImage image) {
         var known = troubled;
         var now = new HashMap<TopicId, Troubled>();

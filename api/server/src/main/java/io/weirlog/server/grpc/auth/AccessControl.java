@@ -31,7 +31,7 @@ import java.util.concurrent.Executor;
 
 /// Wires authentication and authorization for all ports of a node.
 public final class AccessControl implements AutoCloseable {
-    /// Holds the connections of the metrics token, which stands for no user.
+    /// The pseudo-user under which connections with the metrics token are counted.
     private static final Admission SCRAPER = new Admission.User("auth.metrics.token.file");
 
     private final BrokerAuthenticator authenticator;

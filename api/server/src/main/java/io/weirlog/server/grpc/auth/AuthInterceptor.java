@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 /// Authenticates each call of a client, and authorizes each of its requests.
 ///
 /// ```
-/// headers --> who is it --> each request: its needs, by the method's row in RpcTable --> the service
+/// headers --> login --> each request: the permissions that RpcTable lists for it --> the service
 ///             (unknown: UNAUTHENTICATED)  (not met: PERMISSION_DENIED)
 /// ```
 /// Services see only [CallRights].
@@ -126,7 +126,7 @@ final class AuthInterceptor implements ServerInterceptor {
         }
     }
 
-    /// A caller that is a user already has logged in at the Kafka port, which has recorded that.
+    /// Maps a client certificate to its user and records the login. The Kafka port records its own logins.
     private void recognize(RequestOrigin origin) throws LoginRefused {
         if (origin.client().principal() instanceof ClientIdentity.Principal.Certificate) {
             origin.proved(authenticator.recognize(origin.client()));
@@ -161,7 +161,7 @@ final class AuthInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, Rpc rpc, LoginRefused refused) {
         var origin = RequestOrigin.current();
         origin.proved(origin.client().unproved());
-        // The client of an ended session would stay anonymous for hours. A refusal makes it log in again.
+        // Refuse an expired session even in `observe` mode, or its client would stay anonymous instead of logging in.
         return authorizer.observes(origin.client(), refused) && !refused.isExpired()
                 ? admit(call, headers, next, rpc, new Authentication(origin, Optional.empty(), Optional.empty()))
                 : ServiceBuilder.refuse(call, AccessProblems.problem(refused));

@@ -24,7 +24,7 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
     private final AbortableCall<Q, R> call;
     private final CallAuthorizer callAuthorizer;
     private final AuthorizedStreams open;
-    /// Present for a unary call.
+    /// Returns the problem if the login or a right has ended. Only a unary call has this check.
     private final Optional<Supplier<Optional<Problem>>> lapse;
     private boolean refused;
 
@@ -55,7 +55,7 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
             return new AuthorizedCall<>(service, judged, callAuthorizer, open, Optional.empty());
         }
         var lapse = open.check(callAuthorizer);
-        // A refusal after a write would tell the client that nothing was written.
+        // Do not recheck the response to a write: a refusal would wrongly tell the client that nothing was written.
         var answering = callAuthorizer.writes() ? judged : checkingResponse(judged, lapse);
         var service = Contexts.interceptCall(context, answering, headers, next);
         return new AuthorizedCall<>(service, judged, callAuthorizer, open, Optional.of(lapse));
@@ -84,7 +84,7 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
     @Override
     public void onMessage(@Nullable Q request) {
         if (request == null) {
-            super.onMessage(request); // It could not be read, which the client has been told.
+            super.onMessage(request); // The request was unreadable, and the client has got an error.
             return;
         }
         if (refused) {
@@ -94,7 +94,7 @@ final class AuthorizedCall<Q, R> extends SimpleForwardingServerCallListener<Q> {
         boolean checkedLater = lapse.isEmpty() || !callAuthorizer.writes();
         var refusal = lapse.flatMap(Supplier::get).or(() -> callAuthorizer.refusal(request, checkedLater));
         if (refusal.isEmpty()) {
-            // A write may yet have to wait for its quota.
+            // A write may still wait for its quota, so its rights are checked again after that wait.
             lapse.ifPresent(check -> callAuthorizer
                     .authentication()
                     .origin()

@@ -31,7 +31,7 @@ final class AuthorizedStreams implements AutoCloseable {
     private final AclAuthorizer authorizer;
     private final Clock clock;
     private final ScheduledExecutorService timer = Timers.named("weirlog-access");
-    /// Only the timer uses it.
+    /// The number of periodic checks so far. Only the timer's thread uses it.
     private long looks;
 
     private static final class Open {
@@ -63,7 +63,7 @@ final class AuthorizedStreams implements AutoCloseable {
         calls.remove(call);
     }
 
-    /// Returns the same check for a unary call, which runs it itself, on one thread at a time.
+    /// Returns a check for an expired login or a withdrawn right. A unary call runs it itself, on one thread at a time.
     Supplier<Optional<Problem>> check(CallAuthorizer callAuthorizer) {
         var open = new Open(callAuthorizer);
         return () -> authorizer.enforces() ? lapse(open, authorizer.image(), clock.instant()) : Optional.empty();
@@ -88,7 +88,7 @@ final class AuthorizedStreams implements AutoCloseable {
     /// Returns the reason why the call must end, if any.
     private Optional<Problem> reason(CallAuthorizer callAuthorizer, AccessImage image, boolean changed, Instant now) {
         if (!authorizer.enforces()) {
-            // Nothing is refused, but an open stream goes on reporting the rights that it lacks.
+            // In `observe` mode nothing is refused, but an open stream keeps reporting the rights that it lacks.
             return changed || looks % LOOKS_PER_OBSERVATION == 0 ? callAuthorizer.withdrawn() : Optional.empty();
         }
         var authentication = callAuthorizer.authentication();

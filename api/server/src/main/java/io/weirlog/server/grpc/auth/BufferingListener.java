@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Buffers the events of a call until its real listener exists. They are few: no request arrives before it is asked
-/// for.
+/// Buffers a call's events until its real listener exists. They are few: no request arrives before it is asked for.
 final class BufferingListener<Q> extends ServerCall.Listener<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(BufferingListener.class);
 

@@ -60,7 +60,7 @@ final class CallAuthorizer {
 
     /// Returns the denial if the client lacks a permission for the request.
     ///
-    /// @param remembers whether [#withdrawn] is asked later
+    /// @param remembers whether to keep the request's permissions for later checks by [#withdrawn]
     Optional<Problem> refusal(Object request, boolean remembers) {
         var refusal = authorize(rpc.needs(request, metadata.get()), remembers);
         if (refusal.isEmpty()) {
@@ -117,13 +117,13 @@ final class CallAuthorizer {
         change.getAndSet(Optional.empty()).ifPresent(recording -> recording.accept(outcome));
     }
 
-    /// Returns what records the request once its outcome is known; empty if the trail does not record it.
+    /// Returns the action that writes the request's audit entry with its outcome; empty if it is not audited.
     private Optional<Consumer<Status>> recording(Object request) {
         var client = authentication.origin().client();
         if (rpc.kind() == Rpc.Kind.CHANGING) {
             return Optional.of(outcome -> auditLog.change(client, rpc.shortName(), Rpc.message(request), outcome));
         }
-        // A commit without a member is a reset, or comes from a consumer that assigns its partitions itself.
+        // Audit commits without a member: they are resets, or come from consumers that assign their own partitions.
         return switch (Rpc.message(request)) {
             case CommitOffsetsRequest commit
             when commit.getMemberId().isEmpty() -> Optional.of(commit(client, commit.getGroupId(), commit));

@@ -50,7 +50,7 @@ sealed interface Credentials {
                 return new Basic(pair.substring(0, colon), pair.substring(colon + 1));
             }
         } catch (IllegalArgumentException e) {
-            // Reported below.
+            // The exception below reports the malformed header.
         }
         throw new LoginRefused("'authorization: Basic' is not followed by USER:PASSWORD in base64");
     }

@@ -65,7 +65,7 @@ final class IdentifyingInterceptor implements ServerInterceptor {
                 .isPresent();
     }
 
-    /// A client never learns that its password is wrong, and would otherwise wait for a hash with each call.
+    /// Avoids hashing a wrong password for each call. Its client is never refused, so it keeps sending the password.
     private boolean isKnownWrong(Credentials shown) {
         return shown instanceof Credentials.Basic(var user, var password)
                 && authenticator.isKnownWrong(user, password.toCharArray());

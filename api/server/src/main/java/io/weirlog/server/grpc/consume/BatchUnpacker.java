@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Decodes batches into plain records for clients.
 ///
-/// A few kilobytes may decompress to a hundred megabytes, while an answer holds one. So large batches take turns, and
-/// only the returned records are kept.
+/// A few kilobytes may decompress to a hundred megabytes, while a response holds one megabyte. So only a few large
+/// batches are decoded at once, and only the returned records are kept.
 final class BatchUnpacker {
     private static final int SMALL_BYTES = 1 << 20;
     /// Compression ratios up to this value are common. Such batches need no permit unless they are very large.
@@ -66,7 +66,7 @@ final class BatchUnpacker {
             return Optional.of(new RecordCodec.Decoded(
                     decoded.records().stream().map(RecordCodec::copy).toList(), decoded.whole()));
         } catch (OutOfMemoryError e) {
-            return Optional.empty(); // A small heap may have no place for it at the moment.
+            return Optional.empty(); // A small heap may lack room for the batch at the moment.
         } finally {
             large.release();
         }

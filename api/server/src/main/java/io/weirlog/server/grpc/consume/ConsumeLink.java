@@ -196,7 +196,7 @@ final class ConsumeLink {
         }
     }
 
-    /// Brings what the leader sends to the stream's executor.
+    /// Hands the leader's messages to the stream's executor.
     private final class Incoming implements StreamObserver<Framed<ConsumeResponse>> {
         @Override
         public void onNext(Framed<ConsumeResponse> framed) {

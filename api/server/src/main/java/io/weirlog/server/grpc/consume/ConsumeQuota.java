@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Keeps a Consume or Work stream to its client's quotas. Each batch needs a turn, for which it pays as much as for its
-/// last batch. The difference is settled when the size is known. Used by the stream's sequential executor.
+/// Applies a client's quotas to a Consume or Work stream. Each batch is charged in advance with the size of the
+/// previous one, and corrected once its own size is known. Used by the stream's sequential executor.
 public final class ConsumeQuota implements AutoCloseable {
     private static final long FIRST_BATCH_BYTES = 64 * 1024;
 
@@ -17,7 +17,7 @@ public final class ConsumeQuota implements AutoCloseable {
     private final Consumer<Duration> throttled;
     private final Runnable resume;
     private Turn turn = Turn.NOW;
-    /// The price of `turn`; 0 once it is settled.
+    /// The bytes charged in advance for the next batch; 0 once the charge has been corrected.
     private long prepaidBytes;
 
     private long lastBytes = FIRST_BATCH_BYTES;
@@ -30,7 +30,7 @@ public final class ConsumeQuota implements AutoCloseable {
         this.resume = resume;
     }
 
-    /// Charges the opening, which cannot wait because clients take a silent stream for broken.
+    /// Charges the stream's opening to the quota without waiting, because clients consider a silent stream broken.
     public void opened() {
         var _ = origin.charge(QuotaKey.REQUESTS_PER_SECOND, 1);
     }
@@ -68,7 +68,7 @@ public final class ConsumeQuota implements AutoCloseable {
         settle(bytes);
     }
 
-    /// Gives back a turn that found nothing to send.
+    /// Refunds the advance charge if there was nothing to send.
     public void endTurn() {
         settle(0);
     }

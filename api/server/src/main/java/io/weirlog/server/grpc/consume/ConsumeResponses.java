@@ -88,7 +88,7 @@ final class ConsumeResponses {
         sentSinceHeartbeat = false;
     }
 
-    /// The client may send its next request, once it has read enough.
+    /// Asks for the client's next request, as soon as the client has read enough responses.
     void requestNext() {
         flowControl.next();
     }
@@ -122,7 +122,7 @@ final class ConsumeResponses {
         return quota.takeTurn();
     }
 
-    /// Gives back a turn that was not used.
+    /// Refunds the quota that [#takeTurn] charged, if no batch was sent.
     void endTurn() {
         quota.endTurn();
     }

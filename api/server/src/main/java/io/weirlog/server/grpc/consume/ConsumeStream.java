@@ -264,8 +264,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
-    /// Schedules a retry if only the memory for unread responses is lacking. No event signals that other clients have
-    /// freed it.
+    /// Schedules a retry if only the memory for unread responses is lacking, because no event signals its release.
     void comeBackForRoom() {
         if (!comesBack && waitsForRoom()) {
             comesBack = true;

@@ -102,7 +102,7 @@ public final class ConsumerApi implements AutoCloseable {
 
     /// Reads plain records from this broker's own replica, as its leader or as a follower in sync. May block.
     public CompletableFuture<FetchedPartition> readReplica(FetchPartition wanted) {
-        // A follower serves the readers that name a rack, whichever it is.
+        // Name an arbitrary rack, because a follower serves only readers that name one.
         var request =
                 FetchRequest.newBuilder().addPartitions(wanted).setRack("local").build();
         return new FetchReader(topics, reader, request)

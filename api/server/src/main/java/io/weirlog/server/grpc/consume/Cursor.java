@@ -26,9 +26,9 @@ final class Cursor {
     StartPosition unresolvedStart;
     /// Numbers the start lookups and asynchronous reads. Only the result of the latest one is used.
     int lookups;
-    /// The last Seek that was done; 0 for none.
+    /// The id of the last completed Seek request; 0 for none.
     long seekId;
-    /// The client has sent a Seek, whatever its id.
+    /// Whether the client has sent any Seek request, even one with id 0.
     boolean sought;
 
     boolean paused;
@@ -42,9 +42,9 @@ final class Cursor {
     boolean resting;
     /// Whether the cursor was removed from the stream.
     boolean removed;
-    /// This broker's own replica could not serve the reader, though it follows in sync.
+    /// Whether a read from the local replica has failed, so that the cursor must read from the leader.
     boolean notFromHere;
-    /// A read here has been validated since its start or its last seek.
+    /// Whether the batches of a local read have been checked for damage since the cursor's start or last seek.
     boolean validated;
     /// Wakes the cursor when more records become readable.
     ReplicaManager.@Nullable Watch watch;
@@ -71,7 +71,6 @@ final class Cursor {
         return !removed && !paused && !halted && !resting && watch == null && (remote == null || remote.hasArrived());
     }
 
-    /// Goes on from `newPosition`.
     void moveTo(long newPosition) {
         position = newPosition;
         lastEpoch = OptionalInt.empty();
@@ -96,7 +95,7 @@ final class Cursor {
         if (remote != null) {
             remote.leave();
             remote = null;
-            // By now this broker's own replica may serve.
+            // The local replica may be readable by now, so allow another attempt.
             notFromHere = false;
         }
     }

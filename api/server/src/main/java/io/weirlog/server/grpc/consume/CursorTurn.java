@@ -6,8 +6,8 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import java.util.Optional;
 
-/// One turn of a cursor: reads what comes next, here or from what the partition's leader has sent, and sends it to the
-/// client. On the stream's sequential executor.
+/// Reads a cursor's next records, from the local log or from a remote leader's buffered messages, and sends them to the
+/// client. Runs on the stream's sequential executor.
 final class CursorTurn {
     private final PartitionReader reader;
     private final Subscriptions subscriptions;
@@ -59,7 +59,7 @@ final class CursorTurn {
         cursor.resting = true;
         int lookup = ++cursor.lookups;
         var _ = reading.thenAccept(outcome -> stream.execute(() -> {
-            // A seek may have come meanwhile.
+            // Drop the result if the cursor was moved by a seek or removed during the read.
             if (lookup == cursor.lookups && !cursor.removed) {
                 cursor.resting = false;
                 deliver(cursor, outcome);
@@ -93,7 +93,7 @@ final class CursorTurn {
         cursor.watch = subscriptions.watch(cursor, found, () -> stream.onWatermark(cursor));
     }
 
-    /// Delivers the first thing that the partition's leader has sent.
+    /// Delivers the oldest buffered message from the partition's leader.
     private void deliver(Cursor cursor, RemoteReading reading) {
         switch (reading.first()) {
             case RemoteReading.Arrival.Batches arrived -> {

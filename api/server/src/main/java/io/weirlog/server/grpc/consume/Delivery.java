@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// state     leaves it when
 /// ready     it was read to the watermark -> waiting; another broker leads it -> elsewhere;
-///           nobody does, or its start is being looked up -> resting; it met a problem -> halted;
+///           it has no leader, or its start is being looked up -> resting; it met a problem -> halted;
 ///           the client pauses it -> paused
 /// waiting   the watermark passes the position, or its download from the archive ends -> ready
 /// elsewhere its leader has sent something -> ready; it has another leader -> resting
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
-    /// Messages sent before others get a turn on the executor's thread.
+    /// The stream yields the executor's thread after sending this many messages.
     private static final int MESSAGES_A_PUMP_MAX = 32;
 
     private final PartitionReader reader;
@@ -141,7 +141,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         cursor.resting = true;
         int lookup = ++cursor.lookups;
         var _ = finding.thenAccept(position -> stream.execute(() -> {
-            // Another seek may have come meanwhile.
+            // Drop the result if another seek has arrived during the lookup.
             if (lookup == cursor.lookups && cursor.unresolvedStart != null) {
                 cursor.resting = false;
                 begin(cursor, start, position);

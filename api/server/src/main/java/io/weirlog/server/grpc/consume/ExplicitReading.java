@@ -29,7 +29,7 @@ final class ExplicitReading {
         return waiting;
     }
 
-    /// Finds where the first partitions begin.
+    /// Resolves the start offsets of the partitions in the stream's first request.
     void begin(Consumer<Subscriptions.Begun> next) {
         var partitions = initial.getPartitions().getPartitionsList();
         await(subscriptions.onceKnown(partitions), _ -> begin(subscriptions.resolve(initial), next));

@@ -18,7 +18,7 @@ final class FetchCall extends DelayedFetch<FetchedEntry> {
 
     /// @param elsewhere takes over if other brokers turn out to lead the partitions; if empty, the client gets the
     ///     error
-    /// @param isFromClient a forwarding broker waits for the archive itself, because other leaders may have records
+    /// @param isFromClient false for a broker, which awaits the archive itself since other leaders may have records
     FetchCall(
             ReplicaManager partitions,
             FetchReader reader,

@@ -35,7 +35,7 @@ record FetchTask(
         Executor sequential,
         int bytesMax,
         Quota quota) {
-    /// @param again repeats the fetch without waiting for records, once its answer has got its turn
+    /// @param again repeats the fetch without waiting for records, once the quota allows the response
     record Quota(ReadTurns turns, Runnable again) {}
 
     /// A fetch that does not wait for new records still expects the existing ones. So it waits this long for the

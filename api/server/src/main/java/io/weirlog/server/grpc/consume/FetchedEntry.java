@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /// What a fetch found in one partition.
 ///
-/// @param batches the encoded form's bytes, if that is the form; owned by the entry
+/// @param batches the encoded batches, if the client asked for that form; owned by the entry
 /// @param readTo the local replica has more records once its high watermark or last stable offset passes this offset
 /// @param download the archive download that the read waits for, if any
 public record FetchedEntry(FetchedPartition partition, Payload batches, Offset readTo, Optional<Download> download)

@@ -39,10 +39,10 @@ import java.util.concurrent.TimeUnit;
 /// the stream.
 ///
 /// ```
-/// joining --answered--> member --no member any more--> joining, with nothing
+/// joining --answered--> member --unknown to the coordinator--> joining, without partitions
 ///                       member --no answer for a session--> in doubt --answered--> member
-/// any --another stream goes on as this member, another process under its instance id,
-///       a subscription that cannot be, a group that is full--> the stream ends
+/// any --another stream takes over this member, another process uses its instance id,
+///       the subscription is invalid, or the group is full--> the stream ends
 /// ```
 /// A member in doubt gets no more records, because others may own its partitions. Only a coordinator knows whether they
 /// do: a newly elected one restarts every member's session timeout.
@@ -88,7 +88,7 @@ final class GroupMembership {
     private boolean announced;
     private boolean left;
 
-    /// What the membership does to its stream.
+    /// The operations that the membership calls on its stream.
     interface Stream {
         /// Runs a task on the stream's executor, unless the stream has ended.
         void execute(Runnable task);
@@ -151,8 +151,6 @@ final class GroupMembership {
     void begin() {
         sendHeartbeat();
     }
-
-    // Heartbeats.
 
     private void sendHeartbeat() {
         var number = ++heartbeat;
@@ -233,12 +231,12 @@ final class GroupMembership {
             joinAnew();
         } else if (reason == ErrorReason.ERROR_REASON_STALE_MEMBER_EPOCH
                 || reason == ErrorReason.ERROR_REASON_FENCED_MEMBER
-                || reason == ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY // Of Kafka's clients.
+                || reason == ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY // Kafka clients use the group.
                 || problem.getCode() == Status.Code.INVALID_ARGUMENT.value()
                 || isFull(problem)) {
             stream.fail(problem);
         } else {
-            // The answer may be slow rather than lost.
+            // Double the timeout, because the answer may be slow rather than lost.
             answerMillis = Math.min(CALL_MILLIS_MAX, 2 * answerMillis);
             newsMillis = 0;
             doubtInTime();
@@ -257,7 +255,7 @@ final class GroupMembership {
     /// Suspends delivery once a session timeout has passed since the last answered heartbeat was sent.
     private void doubtInTime() {
         if (memberEpoch == 0) {
-            return; // It has nothing yet.
+            return; // The stream has not joined yet, so it has no partitions.
         }
         var answered = answeredNanos;
         var leftNanos = answered + TimeUnit.MILLISECONDS.toNanos(sessionMillis) - System.nanoTime();
@@ -290,8 +288,6 @@ final class GroupMembership {
         answerMillis = CALL_MILLIS_MAX;
         sendHeartbeat();
     }
-
-    // Assignments.
 
     /// Records that the stream has started reading these partitions.
     void reads(Map<Integer, TopicPartition> begun) {
@@ -348,8 +344,6 @@ final class GroupMembership {
     boolean isRevoking(int assignment) {
         return revoking.contains(assignment);
     }
-
-    // Commits.
 
     void commit(Commit commit) {
         var member = CommitOffsetsRequest.newBuilder()

@@ -87,7 +87,7 @@ final class GroupReading implements GroupMembership.Stream {
             if (topic.isEmpty() || !subscriptions.stillExists(partition)) {
                 continue;
             }
-            // Other calls can change the member's subscription, so the stream's first request does not bound it.
+            // Authorize each assigned topic: other calls can change the subscription after the stream's first request.
             var refusal = stream.rights().readRefusal(topic);
             if (refusal.isPresent()) {
                 stream.fail(refusal.get());
@@ -127,7 +127,7 @@ final class GroupReading implements GroupMembership.Stream {
             var offset = committed.get(cursor.id);
             var isStart = offset == null ? timeChangesTheStart() : NegativeOffsets.isLatest(offset);
             if (isStart && cursor.unresolvedStart != null && !cursor.halted) {
-                continue; // Nobody can tell it now.
+                continue; // The start offset cannot be resolved now, and is retried later.
             }
             found.put(
                     cursor.assignment,
@@ -143,8 +143,7 @@ final class GroupReading implements GroupMembership.Stream {
         return all;
     }
 
-    /// Returns whether the start must be committed. The earliest position need not be, because a later lookup skips no
-    /// records.
+    /// Returns whether the start must be committed. The earliest position need not be: a later lookup skips nothing.
     private boolean timeChangesTheStart() {
         return switch (initial.getStart().getPositionCase()) {
             case LATEST, TIMESTAMP, OFFSET -> true;

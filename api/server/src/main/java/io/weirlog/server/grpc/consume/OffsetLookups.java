@@ -29,7 +29,7 @@ final class OffsetLookups {
     /// The maximum number of partitions in one request.
     static final int PARTITIONS_MAX = 10_000;
 
-    /// A lookup may search a log by time.
+    /// The timeout allows for searching a log by timestamp.
     private static final long ANSWER_MILLIS_MAX = 5_000;
 
     private static final long LEADER_MILLIS_MAX = 2_000;

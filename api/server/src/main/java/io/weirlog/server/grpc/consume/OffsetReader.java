@@ -73,8 +73,8 @@ final class OffsetReader {
         });
     }
 
-    /// A count from a deleted offset begins at the log's start. It must not follow a refusal of that offset: a refusal
-    /// waits for a proof of leadership, and the count would read the disk on the thread of the partition's owner.
+    /// Makes a record count from a deleted offset begin at the log's start. Waiting for that offset's refusal would not
+    /// do: it follows a leadership check, so the count would read the disk on the partition's owner thread.
     private OffsetQuery positionQuery(TopicPartition id, ListOffsetsPartition asked) {
         var query = query(asked.getPosition());
         var earliest = new OffsetQuery.Earliest();

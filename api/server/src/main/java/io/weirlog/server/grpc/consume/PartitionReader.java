@@ -44,7 +44,7 @@ public final class PartitionReader {
     private final PartitionReads reads;
     private final ReadProblems problems;
     private final BatchUnpacker unpacker;
-    /// Clients repeat the read of a damaged batch without end.
+    /// Limits the log lines, because clients retry the read of a damaged batch endlessly.
     private final LogRateLimiter logLimiter =
             new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
 
@@ -69,7 +69,7 @@ public final class PartitionReader {
 
     /// The result of one read.
     sealed interface Outcome {
-        /// @param found its slice is owned by the receiver
+        /// @param found the records that were read; the receiver must close their slice
         record Data(PartitionReadResult.Data found) implements Outcome {}
 
         record Failed(Problem problem) implements Outcome {}

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 /// and skip the records written meanwhile. A partition that is revoked on the way is forgotten, because another member
 /// may read it already.
 final class PendingAssignments {
-    /// Looked up together: a group may have more partitions than one request may name.
+    /// The number of partitions per lookup. A group may have more partitions than one request may name.
     static final int PARTITIONS_AT_ONCE = 1_000;
 
     static final long RETRY_MILLIS = 200;
@@ -162,7 +162,7 @@ final class PendingAssignments {
         return unstored;
     }
 
-    /// Reads what may be read, and tries the rest again.
+    /// Starts reading the partitions whose start is settled, and retries the lookup of the others.
     private void end(long lookup, List<Found> found, Set<TopicPartition> unstored, Member member) {
         Map<Integer, TopicPartition> begun = new TreeMap<>();
         for (var one : found) {

@@ -58,7 +58,7 @@ final class RelayedFetch {
     private final DataPlane methods;
     private final long deadlineNanos;
     private final long leaderDeadlineNanos;
-    /// Partitions of which this broker's own replica could not serve the reader after all.
+    /// The request indexes of the partitions whose read from the local replica has failed.
     private final Set<Integer> notHere = new HashSet<>();
 
     private final List<ReplicaManager.Watch> watches = new ArrayList<>();
@@ -117,7 +117,7 @@ final class RelayedFetch {
         asked.clear();
     }
 
-    /// The partitions by the broker to ask; empty stands for this one.
+    /// Groups the partitions by the broker to ask. An empty key stands for this broker.
     private Map<Optional<BrokerId>, List<Integer>> byBroker() {
         Map<Optional<BrokerId>, List<Integer>> byBroker = new HashMap<>();
         for (int i = 0; i < task.request().getPartitionsCount(); i++) {
@@ -280,7 +280,7 @@ final class RelayedFetch {
                 || now - deadlineNanos >= 0) {
             answer(entries);
         } else if (waited || entries.stream().anyMatch(reader::isComing)) {
-            // A leader that is about to stop does not wait.
+            // Back off before the next round, because a stopping leader answers without waiting.
             entries.forEach(FetchedEntry::close);
             later(Math.min(millisLeft(), Routes.BACKOFF_MILLIS));
         } else {
@@ -324,8 +324,7 @@ final class RelayedFetch {
         }
     }
 
-    /// Backs off before the next round. A stopping leader answers without waiting, and may remain the leader for a
-    /// while.
+    /// Backs off before the next round. A stopping leader answers without waiting, and may lead for a while yet.
     private void lookLater() {
         if (waiting) {
             later(Math.min(millisLeft(), Routes.BACKOFF_MILLIS));
@@ -343,7 +342,7 @@ final class RelayedFetch {
         }
     }
 
-    /// Waits until one of the brokers has more than it had, or the time is over.
+    /// Waits until one of the brokers has new records, or the fetch times out.
     private void await(List<FetchedEntry> entries) {
         later(millisLeft());
         byBroker().forEach((broker, indexes) -> {

@@ -37,7 +37,7 @@ final class RemoteSources implements AutoCloseable {
     private boolean looking;
     private boolean closed;
 
-    /// What all streams have in common.
+    /// The dependencies that all streams share.
     record Dependencies(Relay relay, TopicLookup topics, ReplicaManager partitions, DataPlane methods) {}
 
     /// The client's stream.
@@ -47,10 +47,10 @@ final class RemoteSources implements AutoCloseable {
 
     /// Callbacks to the owner of the cursors.
     interface Listener {
-        /// The cursor may have something to deliver, or is to be routed again.
+        /// Called when the cursor may have records to deliver, or must be routed again.
         void awaken(Cursor cursor);
 
-        /// The cursor cannot go on.
+        /// Called when a problem stops the cursor.
         void halt(Cursor cursor, Problem problem);
 
         /// Called when a link has credit or assignment changes to send to its leader.

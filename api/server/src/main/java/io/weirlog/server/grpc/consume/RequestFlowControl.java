@@ -20,7 +20,7 @@ final class RequestFlowControl {
         this.responses = responses;
     }
 
-    /// A message is about to be sent.
+    /// Must be called before each message is sent.
     void sending() {
         if (!responses.isReady()) {
             unreadAnswers++;
@@ -39,7 +39,7 @@ final class RequestFlowControl {
         }
     }
 
-    /// The transport may have room again.
+    /// Asks for a deferred request if the transport has room again.
     void lookAgain() {
         if (responses.isReady()) {
             unreadAnswers = 0;

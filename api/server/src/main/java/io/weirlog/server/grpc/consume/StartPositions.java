@@ -60,7 +60,7 @@ final class StartPositions {
 
     private static final class Queries {
         final ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
-        /// Which beginning each query is for.
+        /// The index in `beginnings` of each query.
         final List<Integer> indexes = new ArrayList<>();
 
         void add(int index, Subscriptions.Beginning beginning) {
@@ -82,7 +82,7 @@ final class StartPositions {
                             .setEarliest(StartPosition.Earliest.getDefaultInstance())
                             .build()
                     : start;
-            // The same for all cursors of a stream.
+            // All cursors of a stream have the same isolation level.
             request.setIsolation(cursor.isolation.message());
             request.addPartitions(ListOffsetsPartition.newBuilder()
                     .setTopic(cursor.topic)
@@ -91,8 +91,7 @@ final class StartPositions {
             indexes.add(index);
         }
 
-        /// Replaces the local results with the leaders' results. A timestamp after the last record resolves to the
-        /// log's end.
+        /// Replaces the local results with the leaders'. A timestamp after the last record resolves to the log's end.
         List<Position> answer(List<ListedOffset> listed, List<Position> here) {
             List<Position> found = new ArrayList<>(here);
             for (int i = 0; i < listed.size(); i++) {

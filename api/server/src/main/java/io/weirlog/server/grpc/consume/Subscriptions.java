@@ -129,7 +129,7 @@ final class Subscriptions {
                 : IntStream.range(0, topic.partitions().size()).toArray();
     }
 
-    /// Puts the new cursors where they begin. Never fails: a position that cannot be found halts its cursor.
+    /// Moves the new cursors to their start offsets. Never fails: a position that cannot be found halts its cursor.
     ///
     /// @param mayAsk whether other brokers may be asked; if so, a start whose leader is unavailable is resolved
     ///     later
@@ -185,12 +185,12 @@ final class Subscriptions {
         return positions.find(List.of(beginning), mayAsk).thenApply(List::getFirst);
     }
 
-    /// Where the partition could be read in this rack, if this broker leads it.
+    /// Returns the preferred read replica for a client in this rack, if this broker leads the partition.
     Optional<PreferredReplica> preferred(String rack, TopicPartition id) {
         return new PreferredReplicas(topics).in(rack, id);
     }
 
-    /// Its topic's name; empty if the topic is gone.
+    /// Returns the name of the partition's topic; empty if the topic was deleted.
     String name(TopicPartition id) {
         return topics.image().topic(id.topicId()).map(TopicImage::name).orElse("");
     }

@@ -20,7 +20,7 @@ public final class UnreadAnswers {
     private final RequestMemory memory;
     private final Optional<ClientIdentity> peer;
     private final Context context = Context.current();
-    /// Empty for a call from this process.
+    /// The transport's state of the call; empty for an in-process call.
     private final Optional<InboundRequest> call = Optional.ofNullable(InboundRequest.KEY.get());
 
     private long bytes;
@@ -33,7 +33,7 @@ public final class UnreadAnswers {
         this.peer = peer;
     }
 
-    /// Whether there is room for more. A last answer may go beyond it.
+    /// Returns whether the memory limit allows another response. That response may exceed the limit.
     public boolean haveRoom() {
         return !memory.isFull(peer);
     }
@@ -58,7 +58,7 @@ public final class UnreadAnswers {
         }
     }
 
-    /// The service has ended the call. The status waits behind the records, so they count until the stream closes.
+    /// Called when the service ends the call. Unread responses stay charged until the transport closes the stream.
     public void end() {
         if (call.isEmpty()) {
             clear();

@@ -154,17 +154,16 @@ public final class GroupServices implements AutoCloseable {
         return coordinators;
     }
 
-    /// For callers in this process.
+    /// Returns the access to groups for callers in this process.
     public LocalGroups local() {
         return local;
     }
 
-    /// For clients.
     public GroupsApi api() {
         return api;
     }
 
-    /// For the streams of consumers.
+    /// Returns the access to groups for Consume streams.
     public GroupPort port() {
         return new GroupPort() {
             @Override

@@ -69,7 +69,7 @@ final class AppendLane {
         final CheckedBatch batch;
         final boolean leaderOnly;
         final Consumer<LeaderAnswer> answers;
-        /// Its place among the lane's appends.
+        /// The append's sequence number within this lane.
         final long number;
         /// The time after which a refusal is not retried, on the same clock as the append's deadline.
         final long giveUpNanos;

@@ -14,7 +14,7 @@ interface AppendRoute extends AutoCloseable {
 
     /// Appends the batch and takes ownership of it.
     ///
-    /// @param leaderOnly whether this broker is to refuse it if it does not lead the partition
+    /// @param leaderOnly whether to refuse the batch instead of forwarding it if another broker leads
     /// @param answers always called exactly once, on any thread; must not block
     void append(CheckedBatch batch, boolean leaderOnly, Consumer<LeaderAnswer> answers);
 

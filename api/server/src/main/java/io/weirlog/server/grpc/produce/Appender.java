@@ -169,8 +169,7 @@ final class Appender {
         };
     }
 
-    /// Reserves request memory and encodes the records. All of the memory is released when the last partition has
-    /// answered.
+    /// Reserves request memory and encodes the records. The memory is released when the last partition has answered.
     private Prepared encodeInMemory(ClientAppend order, TopicImage topic, RecordList records) {
         var taker = peer.get();
         var sizeBytes = order.sizeBytes();

@@ -9,7 +9,7 @@ final class ExpectedResults {
     private int results;
     private boolean submitting;
     private int requestsOwed;
-    /// Requests that were asked for and are not here yet.
+    /// The number of requests that the transport was asked for and has not delivered yet.
     private int requestsComing;
 
     /// Sets the maximum number of requests in flight.

@@ -45,7 +45,7 @@ final class InFlightAppends {
         return byCorrelationId.isEmpty();
     }
 
-    /// @return its correlation id
+    /// @return the append's correlation id
     long add(Entry entry) {
         byCorrelationId.put(++lastCorrelationId, entry);
         return lastCorrelationId;

@@ -45,11 +45,11 @@ sealed interface LeaderAnswer {
 
     /// Determines whether the append may be retried.
     enum Fate {
-        /// It is in the log, or may be.
+        /// The batch is in the log, or may be.
         PERHAPS_IN_LOG,
-        /// It is surely not in the log, and the answer is final.
+        /// The batch is certainly not in the log, and the answer is final.
         REFUSED,
-        /// It is surely not in the log. Another broker, or the same one a little later, may take it.
+        /// The batch is certainly not in the log. A retry, later or at another broker, may succeed.
         NOT_HERE
     }
 }

@@ -30,7 +30,7 @@ final class ProduceForwarder implements AppendRoute, AppendLane.Ways {
     private final Dependencies dependencies;
     private final RelayedRpc rpc;
     private final String clientId;
-    /// Links end with this context.
+    /// Cancelling this context cancels the streams to other leaders.
     private final Context context;
 
     /// Used only for a stream, which accesses the lanes from one thread at a time.

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// state     leaves it when
-/// opening   the leader answers -> open; the call fails: nothing was appended of what waits -> ended
-/// open      the leader drains -> closing; the call fails: nobody knows what became of the appends -> ended
+/// opening   the leader answers -> open; the call fails: no waiting append was written -> ended
+/// open      the leader drains -> closing; the call fails: the outcome of the appends is unknown -> ended
 /// closing   the last append is answered, or the call fails -> ended
 /// ```
 /// The stream is cancelled when it is no longer needed or does not open in time. It then ends like a failed call.

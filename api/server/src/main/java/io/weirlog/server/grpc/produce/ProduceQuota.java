@@ -15,8 +15,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a Produce stream to its client's quotas. Each append is served at its turn. One that overdraws the account
-/// also holds the stream until the debt is paid, so that the next append stays in the network. Thread-safe.
+/// Applies a client's quotas to a Produce stream. Each append waits until the quota allows it. One that exceeds the
+/// quota also pauses the stream for the throttle time, so that the next append stays in the network. Thread-safe.
 final class ProduceQuota implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProduceQuota.class);
     private static final List<Use> NOTHING = uses(0, 0);
@@ -34,14 +34,14 @@ final class ProduceQuota implements AutoCloseable {
     private volatile boolean serving;
     private boolean closed;
 
-    /// The calls to the stream, from any thread and without a lock.
+    /// Callbacks to the stream. They run on any thread, without a lock.
     interface Stream {
         void throttled(Duration delay);
 
-        /// The stream has got an append, and may have answered it already.
+        /// Called after an append was handed to the stream, which may have answered it already.
         void served();
 
-        /// The stream is no longer held.
+        /// Called when the stream is no longer throttled.
         void resume();
 
         void fail(Problem problem);
@@ -72,7 +72,7 @@ final class ProduceQuota implements AutoCloseable {
         return serving || !appends.isEmpty();
     }
 
-    /// Charges the opening, which cannot wait because clients take a silent stream for broken. A debt holds the stream.
+    /// Charges the opening without waiting, since clients consider a silent stream broken. Any throttling comes after.
     void opened() {
         if (isLimited()) {
             var _ = origin.charge(QuotaKey.REQUESTS_PER_SECOND, 1);

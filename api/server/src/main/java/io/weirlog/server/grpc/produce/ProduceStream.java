@@ -196,8 +196,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         return !ended;
     }
 
-    /// Returns the append's topic name, and registers or resolves its alias. Returns null for an unknown or invalid
-    /// alias.
+    /// Returns the append's topic name, and registers or resolves its alias; null for an unknown or invalid alias.
     private @Nullable String topicOf(ProduceAppend append) {
         var alias = append.getTopicAlias();
         if (alias == 0) {

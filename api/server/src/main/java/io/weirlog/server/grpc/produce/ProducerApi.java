@@ -41,9 +41,9 @@ public final class ProducerApi implements AutoCloseable {
     private final Appender own;
     private final ProducerInits inits;
     private final BatchAppends appends;
-    /// Empty in the service that other brokers call.
+    /// The dependencies for forwarding to other leaders; empty in the service that other brokers call.
     private final Optional<ProduceForwarder.Dependencies> forwarding;
-    /// Shared by all Append calls.
+    /// The forwarder that all unary Append calls share.
     private final Optional<ProduceForwarder> singles;
     private final RequestMonitor monitor;
 
@@ -104,7 +104,7 @@ public final class ProducerApi implements AutoCloseable {
         return singles.isPresent() ? singles.get().ofCall() : AppendRoute.of(appends);
     }
 
-    /// For callers in this process.
+    /// Appends for a caller in this process.
     public CompletableFuture<AppendResponse> append(AppendRequest request) {
         return ServiceBuilder.responseOf(response -> append(appender, Framed.of(request), response));
     }

@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/// Takes and settles jobs with a worker's rights, so that a job of another topic is neither leased to that worker nor
-/// ends it. Thread-safe.
+/// Takes and settles jobs with a worker's rights, so that a job of a forbidden topic is neither leased to that worker
+/// nor fails its call. Thread-safe.
 ///
 /// Each take names the user's rights to the queue's topics. It is sent again when the coordinator reports other topics,
 /// or when the rights change during its wait.
@@ -135,7 +135,7 @@ final class AuthorizedTakes implements MetadataListener {
         }
     }
 
-    /// One call of a take to the coordinator.
+    /// One request to the coordinator on behalf of a take.
     private record Call(Set<String> names, TopicRights sent, Queues.Taking taking, AtomicBoolean outdated) {}
 
     private final class Take implements Queues.Taking {
@@ -171,7 +171,7 @@ final class AuthorizedTakes implements MetadataListener {
         private CompletableFuture<QueueReply.Taken> call(Set<String> names, List<Settlement> settlements) {
             var sent = rightsTo(names);
             long leftMillis = wish.waitMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
-            // A user without rights only needs to learn whether the queue has other topics by now.
+            // Do not wait if the user may read no topic: the call only checks whether the queue has new topics.
             boolean shutOut = sent.readable().isEmpty() && !names.isEmpty();
             var taking = coordinator.apply(settlements, wish.withRights(sent, shutOut ? 0 : Math.max(0, leftMillis)));
             var call = new Call(names, sent, taking, new AtomicBoolean());

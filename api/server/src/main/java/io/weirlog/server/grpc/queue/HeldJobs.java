@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// The unsettled jobs of a Work stream. Extends their leases three times in each lease's time. Runs on the stream's
+/// The unsettled jobs of a Work stream. Extends their leases three times per lease duration. Runs on the stream's
 /// sequential executor.
 final class HeldJobs implements AutoCloseable {
     private static final long INTERVAL_MILLIS_MIN = 20;
@@ -30,9 +30,9 @@ final class HeldJobs implements AutoCloseable {
     private final long holdMillisMax;
     private final Executor stream;
     private final Map<Receipt, Hold> holds = new LinkedHashMap<>();
-    /// The suspects among the jobs that the worker has.
+    /// The worker's jobs that are suspected of having crashed an earlier worker.
     private final Set<Receipt> suspects = new HashSet<>();
-    /// A suspect whose lease is extended with the others, although the worker does not have it yet.
+    /// A suspect job that is leased but not delivered yet. Its lease is extended with the others.
     private Optional<Receipt> reserved = Optional.empty();
 
     private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(true);
@@ -56,8 +56,8 @@ final class HeldJobs implements AutoCloseable {
         return leaseMillis;
     }
 
-    /// Returns the limit for extensions by the worker. Those before the first delivery are takeovers, and reconnecting
-    /// must not keep a hung job leased. Later ones may come from a handler that asks for more time.
+    /// Returns the time limit for leases that the worker extends. Before the first delivery, an extension takes over a
+    /// job of an earlier stream, and reconnecting must not keep a hung job leased. Later extensions have no limit.
     OptionalLong takeoverHoldMillisMax() {
         return hasDelivered ? OptionalLong.empty() : OptionalLong.of(holdMillisMax);
     }
@@ -87,7 +87,7 @@ final class HeldJobs implements AutoCloseable {
         schedule(leaseMillis / 3);
     }
 
-    /// Whether a suspect is reserved and its lease still counts.
+    /// Returns whether a suspect job awaits delivery and its lease is still valid.
     boolean hasReserved() {
         return reserved.filter(holds::containsKey).isPresent();
     }
@@ -117,9 +117,9 @@ final class HeldJobs implements AutoCloseable {
             if (!(receipts.settlements().get(i).verdict() instanceof Verdict.Extend)) {
                 forget(job);
             } else if (outcomes.get(i) == Settlement.Outcome.SETTLED && holds.size() < QueueLimits.JOBS_MAX) {
-                // Only the coordinator knows when the job was delivered.
+                // The coordinator enforces the time limit, because only it knows when the job was delivered.
                 add(job, newHold(OptionalLong.of(holdMillisMax)));
-                // Its lease may be shorter than this stream's.
+                // Extend at once, because the job's current lease may be shorter than this stream's leases.
                 schedule(0);
             }
         }
@@ -150,7 +150,7 @@ final class HeldJobs implements AutoCloseable {
         if (!holds.isEmpty() && (timer.isDone() || due - dueNanos < 0)) {
             timer.cancel(false);
             dueNanos = due;
-            // Unlike the node's timers, this one releases the stream as soon as it is cancelled.
+            // Unlike the node's timers, this timer drops its reference to the stream as soon as it is cancelled.
             timer = new CompletableFuture<Boolean>().completeOnTimeout(true, delay, TimeUnit.MILLISECONDS);
             var _ = timer.thenRunAsync(this::extend, stream);
         }

@@ -116,7 +116,7 @@ final class JobDelivery {
         return new Delivered(reading.jobs, reading.receipts, reading.bytes);
     }
 
-    /// If this fails, the leases expire.
+    /// Settles jobs and ignores a failure, because their leases then simply expire.
     private void settle(String queue, List<Settlement> settlements) {
         if (!settlements.isEmpty()) {
             queues.settle(queue, settlements).exceptionally(_ -> List.of()).join();
@@ -156,7 +156,7 @@ final class JobDelivery {
             try {
                 return Optional.of(records.read(range, bytesMax - bytes));
             } catch (ProblemException e) {
-                // The worker can do nothing about it, and other partitions may have jobs for it.
+                // Do not fail the take: the worker cannot fix a read error, and other partitions may have jobs.
                 return Optional.empty();
             }
         }
@@ -197,8 +197,8 @@ final class JobDelivery {
         }
     }
 
-    /// Returns a wish whose jobs usually fit into `bytesMax`. The coordinator counts stored bytes, and a job also has a
-    /// receipt; giving a surplus back would cost one more commit.
+    /// Returns a lease request whose jobs usually fit into `bytesMax`. The coordinator counts stored bytes, and a job
+    /// also has a receipt; giving a surplus back would cost one more commit.
     static QueueRequest.Wish wish(int jobsMax, long bytesMax, long waitMillis, OptionalLong leaseMillis) {
         int jobs = Math.clamp(bytesMax / 2 / ENVELOPE_BYTES, 1, jobsMax);
         return new QueueRequest.Wish(

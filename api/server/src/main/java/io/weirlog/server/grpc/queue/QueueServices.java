@@ -70,7 +70,7 @@ public final class QueueServices implements AutoCloseable {
 
     /// The parts of the broker that queues use.
     ///
-    /// @param executor runs what may block
+    /// @param executor runs blocking tasks
     public record Broker(
             TopicLookup topics,
             ReplicaManager partitions,
@@ -168,8 +168,8 @@ public final class QueueServices implements AutoCloseable {
                         .build());
     }
 
-    /// The service by which this broker's checkpoints and restores keep configurers, which clients may neither read nor
-    /// choose.
+    /// Returns the service by which checkpoints and restores preserve the identity of the user who configured each
+    /// queue. Clients may neither read nor set that identity.
     public ServerServiceDefinition backupDefinition() {
         return new ServiceBuilder(QueueCoordinatorServiceGrpc.getServiceDescriptor())
                 .async(

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 final class Receipts {
     private final String queue;
     private final List<Settlement> settlements = new ArrayList<>();
-    /// One for each settlement.
+    /// The receipt of each settlement, in the same order.
     private final List<Receipt> sources = new ArrayList<>();
     private final List<RefusedReceipt> invalid = new ArrayList<>();
 

@@ -94,7 +94,7 @@ final class ReplicaRecords implements LeasedRecords.Source {
         throw new ProblemException(ServerProblems.opening(topic, id.partition()));
     }
 
-    /// This broker's replica can confirm a whole chunk. Only a proven leader may say that an epoch ends before that.
+    /// The local replica can confirm that a whole chunk is in the epoch. An earlier end needs a confirmed leader.
     @Override
     public long endOfEpoch(TopicPartition id, LeaderEpoch epoch, RecordChunk chunk) {
         if (ownEpoch(id, chunk.end() - 1).equals(Optional.of(chunk.epoch()))

@@ -139,7 +139,7 @@ final class StoredRanges {
             }
             return next >= to;
         } catch (IOException | MalformedBatchException e) {
-            // The read of single jobs meets the same fault, and reports it.
+            // The caller falls back to reading single jobs, which hits the same error and reports it.
             return false;
         } finally {
             memory.release().run();

@@ -5,14 +5,14 @@ import io.weirlog.common.TopicPartition;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// Shares a Work stream's time between suspects, which need the worker to themselves, and other jobs. Pure.
+/// Shares a Work stream's time between ordinary jobs and suspects, which may have crashed a worker and run alone. Pure.
 ///
 /// A turn begins with a suspect's lease. The stream takes nothing more, and delivers the suspect once the worker has
 /// settled its other jobs. The first wait is short, because another worker may be idle. If the same suspect returns, it
 /// waits twice as long, and at least for two typical jobs. So slow jobs delay a suspect but never starve it.
 ///
-/// A long wait is shared: further suspects follow for as long as it lasted. After each turn, other jobs go first for as
-/// long as the turn lasted.
+/// After a long wait, further suspects may follow for as long as that wait lasted. After each turn, other jobs go first
+/// for as long as the turn lasted.
 final class SuspectTurns {
     static final long PATIENCE_NANOS_MIN = 1_000_000_000;
     private static final int REMEMBERED_MAX = 64;
@@ -67,7 +67,7 @@ final class SuspectTurns {
         state = displacesOthers ? State.RUNNING : State.NONE;
     }
 
-    /// Notes that a take begins, and returns whether it passes over suspects.
+    /// Records that a take begins, and returns whether it skips suspect jobs.
     boolean beginTake(long nowNanos, boolean workerIsIdle) {
         if (state == State.RUNNING && (!workerIsIdle || nowNanos - suspectsEndNanos >= 0)) {
             endTurn(nowNanos);

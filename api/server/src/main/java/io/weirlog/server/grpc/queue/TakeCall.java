@@ -61,7 +61,7 @@ final class TakeCall implements OpenStreams.OpenStream {
     private final long patienceEndNanos;
     /// Completes when the client has gone or the node stops.
     private final CompletableFuture<Void> hurry = new CompletableFuture<>();
-    /// Empty once they are settled.
+    /// The receipts that came with the request; empty once they are settled.
     private Receipts receipts;
 
     /// @throws ProblemException if the request is invalid or not allowed
@@ -100,7 +100,7 @@ final class TakeCall implements OpenStreams.OpenStream {
 
     private TakeResponse run() {
         var response = TakeResponse.newBuilder();
-        // Jobs are paid for afterwards: a wait for the quota must not use up their leases, or those of finished jobs.
+        // Jobs are charged to the quota after delivery, so that throttling uses up no lease of a new or finished job.
         var turn = origin.isLimited(QuotaKey.BYTES_READ_PER_SECOND)
                 ? origin.take(List.of(new Throttle.Use(QuotaKey.BYTES_READ_PER_SECOND, 1)))
                 : Turn.NOW;

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Reads the leased ranges of one Work stream, in the cheapest form that its client accepts. Its methods run on the
 /// stream's sequential executor.
 final class WorkReads {
-    /// The obstacle to stored batches usually lasts, as compression does. So this many reads do not try them again,
-    /// unless they have more jobs: a short range in a large batch says nothing about a long one.
+    /// After stored batches could not be sent, this many reads do not try again: the cause, such as compression,
+    /// usually lasts. A read with more jobs still tries, because the failed range may only have been too short.
     private static final int READS_AFTER_MISS = 16;
 
     private final WorkerCalls shared;
@@ -53,7 +53,7 @@ final class WorkReads {
         return Math.min(bytesMax, stream.bytesMax());
     }
 
-    /// Whether a read of the ranges is likely to give none back, which the jobs of the next take would overtake.
+    /// Whether reading the ranges will probably deliver all jobs. The next take would overtake any that are given back.
     boolean expectsWhole(List<LeasedRange> ranges) {
         return lastWasStored && mayBeStored(ranges);
     }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class WorkSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkSession.class);
     private static final long WAIT_MILLIS = 30_000;
-    /// A take that passes over suspects ends soon, because the worker may have become idle.
+    /// A take that skips suspect jobs waits only this long, because the worker may become idle and able to run one.
     private static final long OTHERS_WAIT_MILLIS = 250;
 
     private final WorkerCalls shared;
@@ -134,7 +134,7 @@ final class WorkSession implements AutoCloseable {
     /// Starts the calls that are possible now.
     void advance() {
         if (held.hasSuspect()) {
-            // The worker may have brought it from an earlier stream, after a take had begun.
+            // A suspect job runs alone. The worker may have brought one from an earlier stream after a take began.
             abandonAll();
         } else if (!leased.isEmpty() && reading == null) {
             if (leased.getFirst().suspect()) {
@@ -152,8 +152,8 @@ final class WorkSession implements AutoCloseable {
         }
     }
 
-    /// During a settlement only a take with settlements of its own starts. A waiting one would keep all later
-    /// settlements from sharing a call with a take.
+    /// While a settlement is in flight, a take starts only if it carries settlements itself. A long-polling take would
+    /// keep all later settlements from sharing a call with a take.
     private boolean mayTake() {
         return !isTaking()
                 && (!updates.isSettling() || updates.mayOverlap())
@@ -230,7 +230,7 @@ final class WorkSession implements AutoCloseable {
         });
     }
 
-    /// Settles what the worker has sent before it went. The leases of its other jobs run out: it may still be working.
+    /// Sends the worker's last settlements. The leases of its other jobs are left to expire: it may still be working.
     @Override
     public void close() {
         cancelCredit();

@@ -59,7 +59,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     private final CallRights rights = CallRights.current();
     private final Executor sequential;
     private final UnreadAnswers unread;
-    /// The jobs that are being read from their partitions.
+    /// Accounts for the memory of the jobs that are being read from their partitions.
     private final UnreadAnswers reserved;
 
     private final ConsumeQuota quota;
@@ -138,7 +138,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         });
     }
 
-    /// Continues with the result in the stream's turn. A failure ends the stream.
+    /// Passes the result to `next` on the stream's sequential executor. A failure ends the stream.
     <T> void when(CompletableFuture<T> result, Consumer<T> next) {
         var _ = result.whenComplete((_, _) -> execute(() -> next.accept(result.join())));
     }
@@ -249,7 +249,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
         unreadAnswerBytes += observer.isReady() ? 0 : MESSAGE_BYTES + bytes;
     }
 
-    /// Closes the response, and returns its size.
+    /// Sends and closes the response, and returns its size.
     private long send(Framed<WorkResponse> response) {
         long bytes = response.message().getSerializedSize();
         for (var payload : response.payloads()) {

@@ -11,10 +11,10 @@ import io.weirlog.v1.Problem;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/// What the calls of all workers share.
+/// The dependencies that the calls of all workers share.
 ///
 /// @param unread limits the memory of responses that clients have not read
-/// @param executor runs what may block
+/// @param executor runs blocking tasks
 record WorkerCalls(
         TopicLookup topics,
         Queues queues,
@@ -24,7 +24,7 @@ record WorkerCalls(
         OpenStreams streams,
         RequestMemory unread,
         Executor executor) {
-    /// Returns an account for the call that this thread serves.
+    /// Returns a tracker of unread responses for the call that this thread serves.
     UnreadAnswers newUnread() {
         return new UnreadAnswers(unread, Optional.of(RequestOrigin.current().client()));
     }

@@ -41,7 +41,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// The client-facing transaction service. Routes each call to the coordinator of its transactional id.
 public final class TransactionApi {
-    /// Longer than any answer should take.
+    /// The default timeout is longer than any answer should take.
     private static final long WAIT_MILLIS_DEFAULT = 30_000;
 
     private final TopicLookup topics;
@@ -53,7 +53,7 @@ public final class TransactionApi {
     private final LostMarkers lostMarkers;
     private final RequestMemory memory;
 
-    /// @param memory for requests that have not begun to be written yet
+    /// @param memory bounds the requests whose writes have not begun yet
     TransactionApi(
             TopicLookup topics,
             CoordinatorCalls<TransactionRequest, TransactionReply> calls,
@@ -135,7 +135,7 @@ public final class TransactionApi {
                 .thenApply(_ -> AbortTransactionResponse.getDefaultInstance());
     }
 
-    /// A coordinator of an older version does not know the call.
+    /// Checks the feature level first, because a coordinator of an older version does not know this call.
     private CompletableFuture<DeleteTransactionalIdResponse> deleteTransactionalId(
             DeleteTransactionalIdRequest request) {
         var level = topics.image().featureLevel();

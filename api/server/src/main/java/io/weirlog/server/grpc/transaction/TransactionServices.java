@@ -101,30 +101,30 @@ public final class TransactionServices implements AutoCloseable {
         return coordinators;
     }
 
-    /// For callers in this process.
+    /// Returns the access to transactions for callers in this process.
     public LocalTransactions local() {
         return local;
     }
 
-    /// For leaders of partitions.
+    /// Returns the check by which partition leaders confirm that a transaction is open.
     public OpenTransactions open() {
         return confirmations;
     }
 
-    /// For other services that write in transactions.
+    /// Returns the atomic writes that other services use.
     public AtomicWrites writes() {
         return writes;
     }
 
-    /// For clients.
+    /// Creates the service for clients.
     ///
     /// @param logs receives the records and offsets of atomic writes
-    /// @param memory for requests that have not begun to be written yet
+    /// @param memory bounds the requests whose writes have not begun yet
     public TransactionApi api(AtomicWrites.Logs logs, RequestMemory memory) {
         return new TransactionApi(topics, calls, listing, writes, logs, lostMarkers, memory);
     }
 
-    /// For other brokers.
+    /// Returns the services that other brokers call.
     public List<ServerServiceDefinition> relayedDefinitions() {
         return new TransactionCoordinatorApi(calls, listing, markers, lostMarkerCalls).definitions();
     }

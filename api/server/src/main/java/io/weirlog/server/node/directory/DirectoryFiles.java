@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 
-/// The text files that identify a node's folders. Reading one also mends it or its copy ([SmallFiles]).
+/// The text files that identify a node's folders. Reading one also repairs it or its copy ([SmallFiles]).
 final class DirectoryFiles {
     private static final Storage STORAGE = new FileStorage();
 

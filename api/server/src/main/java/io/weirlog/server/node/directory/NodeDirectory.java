@@ -15,7 +15,7 @@ import java.util.UUID;
 /// ```
 /// node.properties   cluster.id, node.id, format.version
 /// node.lock         held by the running process
-/// clean-stop        that the broker's last life ended with everything flushed; gone while it runs
+/// clean-stop        shows that the broker last stopped with all logs flushed; absent while it runs
 /// retention-time    the latest time that retention has trusted
 /// metadata/         the quorum's log and snapshots
 /// ```
