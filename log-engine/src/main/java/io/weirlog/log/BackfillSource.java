@@ -4,9 +4,9 @@ import io.weirlog.common.Offset;
 import java.io.IOException;
 import java.util.List;
 
-/// The archived records before a log. A call may fail until a download has ended, and is then repeated.
+/// The archived records that precede a log. A call may fail while it needs a download; the caller then retries it.
 public interface BackfillSource {
-    /// @param slice the receiver closes it. An empty one names the end of a gap
+    /// @param slice must be closed by the receiver. An empty slice gives the offset at which a gap ends
     /// @param aborted the aborted transactions that touch the slice
     record Read(LogSlice slice, List<AbortedTransaction> aborted) {}
 
@@ -19,6 +19,6 @@ public interface BackfillSource {
 
     Extent extentAt(Offset offset) throws IOException;
 
-    /// Returns the epoch that wrote an offset, and its end. An end at or after `upTo` may be too early.
+    /// Returns the leader epoch of an offset, with its end offset. An end at or after `upTo` is only a lower bound.
     EpochEnd epochOf(Offset offset, Offset upTo) throws IOException;
 }

@@ -149,7 +149,7 @@ final class BatchFilter {
             return false;
         }
         if (!record.hasKey()) {
-            return true; // From before the topic was compacted. Nothing replaces it.
+            return true; // A keyless record predates compaction, and no record supersedes it.
         }
         if (map.hasLaterThan(littleEndian, record.keyPosition(), record.keyBytes(), record.offset())) {
             return false;

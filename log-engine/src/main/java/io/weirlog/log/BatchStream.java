@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// Walks over whole batches of segments, one segment after the other, in large reads into one buffer. Every batch is
-/// checked: one that was damaged must not get a new checksum.
+/// Iterates over the batches of segments, with large reads into one buffer. It validates every batch, so that rewriting
+/// a damaged one cannot give it a valid checksum.
 final class BatchStream {
     /// Small enough to stay in the CPU cache while the batches are validated, filtered and copied.
     private static final int READ_BYTES = 256 << 10;
@@ -55,7 +55,7 @@ final class BatchStream {
     boolean next() throws IOException {
         if (next == end) {
             if (order.nextOffset() != endOffset) {
-                // Once this segment is merged with the next, the loss would pass for a gap of compaction.
+                // After a merge with the next segment, the lost batches would look like a compaction gap.
                 throw new CorruptLogException(path, end, "the segment ends before offset " + order.nextOffset());
             }
             return false;
@@ -67,7 +67,7 @@ final class BatchStream {
             throw new CorruptLogException(path, at, "a batch claims " + sizeBytes + " bytes");
         }
         if (sizeBytes > buffer.capacity() && sizeBytes <= end - at) {
-            validateCrc(sizeBytes); // Before the length decides how much memory is taken.
+            validateCrc(sizeBytes); // A damaged length must not cause a huge allocation.
         }
         need(sizeBytes);
         var batch = batch();

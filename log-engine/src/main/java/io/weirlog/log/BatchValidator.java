@@ -79,7 +79,7 @@ public final class BatchValidator {
         return wrongCount(batch);
     }
 
-    /// The number of offsets has to fit an i32.
+    /// Rejects a batch whose number of offsets is below its record count, is not positive, or exceeds an i32.
     private static Optional<Invalid> wrongSpan(RecordBatch batch) {
         var lastDelta = batch.lastOffsetDelta();
         return batch.recordCount() < 0

@@ -33,7 +33,7 @@ final class BlockChecksums {
         return checksums;
     }
 
-    /// The checksums with one more entry. At most one result of this value may be kept.
+    /// Returns the checksums with one more entry. Keep only one result per instance, because results share the array.
     BlockChecksums plus(ByteBuffer entry) {
         var sum = ofRest + sumOf(entry);
         if ((entries + 1) % BLOCK_ENTRIES != 0) {
@@ -75,7 +75,7 @@ final class BlockChecksums {
         return true;
     }
 
-    /// A sum of the entries' CRCs, so that an append can continue it.
+    /// Sums the entries' CRCs. A sum can be updated on append without reading the earlier entries.
     private static int sumOf(ByteBuffer bytes) {
         var crc = new CRC32C();
         var sum = 0;

@@ -2,7 +2,6 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 
-/// The result of cleaning a log.
 public sealed interface CleaningResult {
     /// The log is clean up to an offset.
     ///

@@ -17,7 +17,7 @@ final class DamageMarks {
         return ranges;
     }
 
-    /// Changes whenever offsets may have got other batches.
+    /// Returns the number of truncations. After a truncation, the same offsets may hold different batches.
     int truncations() {
         return truncations;
     }
@@ -31,7 +31,7 @@ final class DamageMarks {
         }
     }
 
-    /// The log has been truncated to an offset.
+    /// Removes the marks from `end` on, after the log was truncated there.
     synchronized void cutTo(Offset end) {
         truncations = truncations + 1;
         ranges = ranges.stream()

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Passes on where a step of a log has met damage. Thread-safe.
+/// Tells a listener the offsets at which a log operation has found damage. Thread-safe.
 final class DamageReports {
     /// The most reports queued before there is a listener. Later reads report the dropped ones again.
     private static final int EARLY_MAX = 16;

@@ -33,7 +33,7 @@ public final class DamagedLog implements AutoCloseable {
         this.repair = new LogRepair(context, state, new Target(new DroppedDeletes(context, state, firstDirty)));
     }
 
-    /// Empty if the log lacks its epochs or its first segment: it is then unknown which batches belong to it.
+    /// Returns empty if the epochs or the first segment are missing, because the log's batches are then unknown.
     ///
     /// @param writtenEnd the log had all batches before it; see [LogOpenFailure.CorruptMiddle#syncedEnd]
     public static Optional<DamagedLog> open(
@@ -79,7 +79,6 @@ public final class DamagedLog implements AutoCloseable {
         return repair;
     }
 
-    /// Returns the end offset of the log's view.
     public Offset end() {
         return new Offset(state.view().logEndOffset());
     }
@@ -108,7 +107,7 @@ public final class DamagedLog implements AutoCloseable {
         LogTail.copySegments(context, basesFrom(from), from.value(), directory);
     }
 
-    /// The list includes the segments beyond the view.
+    /// Returns the base offsets of the segment that holds `from` and of all later ones, even beyond the view.
     private List<Long> basesFrom(Offset from) throws IOException {
         var view = state.view();
         var first = view.segment(view.segmentIndexOf(from.value())).baseOffset();
@@ -231,7 +230,7 @@ public final class DamagedLog implements AutoCloseable {
             return deletes;
         }
 
-        /// The next opening scans the last segment, and makes its transaction index anew.
+        /// Returns the last segment's base offset, because the next recovery rebuilds its transaction index.
         @Override
         public long uncleanedFrom(Offset highWatermark) {
             return state.view().active().baseOffset();

@@ -26,7 +26,7 @@ public abstract sealed class DamagedLogException extends IOException
                 .findFirst();
     }
 
-    /// The offsets to verify after a failure that damage has caused: all, if it names no segment.
+    /// Returns the offsets to verify after a failure caused by damage; all offsets if the failure names no segment.
     public static OffsetRange suspectOf(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof DamagedLogException damage && damage.suspect().isPresent()) {

@@ -25,7 +25,7 @@ final class DeleteOrder {
     /// @param newHorizonMillis the horizon for deletes that are cleaned for the first time
     record Limits(long copiedEnd, long notedEnd, Late late, long nowMillis, long newHorizonMillis) {}
 
-    /// Deletes that are left before the noted end.
+    /// The deletes that remain before the noted end, which is [DroppedDeletes#end].
     ///
     /// @param notedEnd the noted end at the time they were found
     /// @param horizonMillis the latest of their delete horizons

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a range of the archive into a segment under temporary names. Offsets without a batch get empty ones.
+/// Writes a range of the archive into a segment under temporary names, and fills its gaps with empty batches.
 final class DownloadedSegment implements AutoCloseable {
     private static final int READ_BYTES = 1 << 20;
 
@@ -70,7 +70,7 @@ final class DownloadedSegment implements AutoCloseable {
     private void copy(RecordBatch batch, List<AbortedTransaction> ofProducer)
             throws IOException, MalformedBatchException {
         if (batch.nextOffset() > end || (written != null && batch.baseOffset() < position)) {
-            // Each replica divides offsets without records in its own way.
+            // An empty batch may overlap the bounds, because replicas split empty offset ranges differently.
             if (batch.recordCount() > 0) {
                 throw new IOException("the archived batch at offset " + batch.baseOffset() + " does not fit the log");
             }

@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 ///   base sequence i32 | base offset i64 | last minus base offset i32 | timestamp i64
 /// ```
 ///
-/// The checksum covers the snapshot, so these bytes never complete another one.
+/// The checksum covers the snapshot, so these bytes cannot be combined with a different snapshot.
 public final class EarlierBatches {
     private static final short VERSION = 1;
     private static final int CRC_AT = 2;

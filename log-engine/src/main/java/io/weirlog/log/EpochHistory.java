@@ -68,7 +68,7 @@ record EpochHistory(List<Entry> entries) {
         return !entries.isEmpty() && epochOf(batch).isEmpty();
     }
 
-    /// The history begins with the log, and a log may begin within a batch.
+    /// Uses the last offset if the base offset precedes the history, because a log may start inside a batch.
     private Optional<LeaderEpoch> epochOf(RecordBatch batch) {
         var atBase = epochAt(new Offset(batch.baseOffset()));
         return atBase.isPresent() ? atBase : epochAt(new Offset(Math.max(batch.baseOffset(), batch.lastOffset())));
@@ -103,7 +103,7 @@ record EpochHistory(List<Entry> entries) {
         return new EpochHistory(entriesBefore(end));
     }
 
-    /// The history of a log that begins at `start`: of the epochs before it only the last may still have records.
+    /// Returns the history of a log that starts at `start`. Of the epochs that began earlier, only the last is kept.
     EpochHistory from(Offset start) {
         var kept = new ArrayList<>(
                 entries.stream().filter(entry -> entry.start().isAfter(start)).toList());

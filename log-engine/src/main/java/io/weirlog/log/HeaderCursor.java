@@ -117,13 +117,13 @@ final class HeaderCursor implements AutoCloseable {
                 return false;
             }
         } catch (CorruptLogException e) {
-            return false; // Whoever steps on it will be told.
+            return false; // A later call of next() reports the damage.
         }
         next = at;
         if (header().lastOffset() != lastOffset) {
             return false;
         }
-        continueAt(header().baseOffset()); // The index entry confirms it.
+        continueAt(header().baseOffset()); // The matching index entry confirms the base offset.
         return true;
     }
 
@@ -137,7 +137,7 @@ final class HeaderCursor implements AutoCloseable {
     /// The whole current batch, with a valid CRC.
     RecordBatch readBatch() throws IOException {
         if (next - at > ChunkPool.CHUNK_BYTES) {
-            validateCrc(); // Before the length decides how much memory is taken.
+            validateCrc(); // A damaged length must not cause a huge allocation.
         }
         var bytes = ByteBuffer.allocate(next - at);
         file.read(at, bytes);
@@ -152,7 +152,6 @@ final class HeaderCursor implements AutoCloseable {
         return new CorruptLogException(path, at, "a batch's CRC is wrong");
     }
 
-    /// The exception for a problem of the current batch.
     CorruptLogException corrupt(MalformedBatchException problem) {
         return new CorruptLogException(path, at, String.valueOf(problem.getMessage()));
     }

@@ -29,7 +29,7 @@ final class IndexFiles {
         }
         LOG.warn("{}: indexes are missing or damaged, rebuilding them", segment.file());
         var rebuilt = buildFinished(sizeBytes, false);
-        // Reads go on while the disk is full (X2).
+        // On a full disk the indexes are built in memory, so that reads still work (X2).
         return rebuilt.isPresent() ? rebuilt.get() : buildInMemory(sizeBytes);
     }
 
@@ -42,7 +42,7 @@ final class IndexFiles {
         try {
             return Optional.of(finish(fill(createWithRoom(), sizeBytes), synced));
         } catch (DamagedLogException e) {
-            delete(); // As below.
+            delete(); // Half-written index files might later be mistaken for complete ones.
             throw e;
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
@@ -54,11 +54,11 @@ final class IndexFiles {
         }
     }
 
-    /// On a full disk this fails at once, not after the whole segment was read.
+    /// Creates empty indexes and allocates their space, so that a full disk fails before the whole segment is read.
     private SegmentIndexes createWithRoom() throws IOException {
         var empty = SegmentIndexes.create(context, segment.baseOffset());
         try {
-            // Room for the time index alone would leave the segment an empty offset index for good.
+            // Allocate both: if only the time index got space, the offset index would stay empty permanently.
             empty.offsets().makeRoom();
             empty.times().makeRoom();
             return empty;

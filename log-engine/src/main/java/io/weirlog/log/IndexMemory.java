@@ -37,7 +37,7 @@ final class IndexMemory {
         return memory;
     }
 
-    /// Memory for an entry that ends at this byte.
+    /// Returns the memory, grown if necessary to hold `end` bytes.
     MemorySegment upTo(long end) throws IOException {
         var current = memory;
         if (end <= current.byteSize()) {

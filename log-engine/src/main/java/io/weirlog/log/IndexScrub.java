@@ -80,7 +80,7 @@ final class IndexScrub {
         if (isLatest) {
             latestMillis = batch.maxTimestamp();
         }
-        // A wrong entry matches no batch, and is still there at the end.
+        // Each batch consumes its matching entry. A wrong entry matches none, so it remains after the last batch.
         var at = offsets.position();
         if (offsets.hasRemaining()
                 && offsets.getInt(at) == lastOffset

@@ -31,7 +31,7 @@ public final class Journal implements Closeable {
 
     /// A log with more unsynced bytes syncs its own files, because writing them twice costs more than it saves.
     static final int APPEND_BYTES_MAX = 32 << 10;
-    /// Fewer logs are not worth writing out the whole file system.
+    /// The minimum number of logs for which one sync of the whole file system is worthwhile.
     static final int SHARING_LOGS_MIN = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);

@@ -38,7 +38,7 @@ public final class JournalMarker {
         }
     }
 
-    /// Syncs even without a marker: a killed process may have deleted it without a sync.
+    /// Syncs the directory even if there is no marker, because a killed process may have deleted it without a sync.
     static void delete(Storage storage, Path folder) throws IOException {
         for (var name : namesIn(storage, folder)) {
             storage.delete(folder.resolve(name));

@@ -23,7 +23,7 @@ final class JournalMember {
     private final Journal journal;
     private final String name;
     private final long key;
-    /// The segment with bytes that only the journal has durably. A roll is followed by a sync of the files.
+    /// The segment whose newest bytes are durable only in the journal. There is at most one: a roll forces a file sync.
     private volatile @Nullable Segment unsynced;
 
     private volatile long journaledEnd;

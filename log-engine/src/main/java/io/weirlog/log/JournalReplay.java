@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /// Copies the bytes of a [Journal] back into their segments, before any log of the folder is opened.
 ///
-/// An entry with a valid key is true however old it is, so the order does not matter and a replay may be repeated.
-/// The entries also raise each log's `synced-offset`. Recovery then reports the hole of a lost block as damage (L3).
+/// An entry with a valid key never becomes stale, so the order does not matter and a replay may be repeated. The
+/// entries also raise each log's `synced-offset`. Recovery then reports the hole of a lost block as damage (L3).
 public final class JournalReplay {
     private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
@@ -62,7 +62,7 @@ public final class JournalReplay {
         LOG.info("{}: replayed the entries of {} logs", file, logs.size());
     }
 
-    /// [Storage#exists] also returns false after an I/O error. The logs would then open without their newest records.
+    /// Avoids [Storage#exists], which hides I/O errors. The logs would then open without their newest records.
     private static OptionalLong sizeOf(Storage storage, Path file) throws IOException {
         try {
             return OptionalLong.of(storage.sizeBytes(file));
@@ -104,7 +104,7 @@ public final class JournalReplay {
         for (var segment : segments.entrySet()) {
             var file = LogFileNames.segmentFile(directory, segment.getKey(), LogFileNames.LOG);
             if (!names.contains(String.valueOf(file.getFileName()))) {
-                continue; // Retention has deleted it.
+                continue; // Retention has deleted the segment.
             }
             try (var out = storage.openForWrite(file)) {
                 for (var entry : segment.getValue()) {

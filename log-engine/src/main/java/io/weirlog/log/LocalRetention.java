@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 /// @param suspended whether the limits only bound downloads and delete nothing, because the archive is about to go
 public record LocalRetention(OptionalLong millis, OptionalLong bytes, boolean suspended) {
     private static final int SEGMENT_BYTES_MIN = 1 << 20;
-    /// An interrupted download from the archive repeats up to one segment.
+    /// Segments stay small, because an interrupted download from the archive repeats up to one segment.
     private static final int SEGMENT_BYTES_MAX = 128 << 20;
 
     private static final int SEGMENTS_KEPT = 4;
@@ -23,8 +23,8 @@ public record LocalRetention(OptionalLong millis, OptionalLong bytes, boolean su
         return millis.isEmpty() || timeMillis < 0 || nowMillis - timeMillis <= millis.getAsLong();
     }
 
-    /// Only whole segments are deleted, so they must be well below the limit. They grow with a log that waits for
-    /// the store, which would otherwise have a thousand segments for each gigabyte.
+    /// Returns a segment size well below the local limit, because only whole segments are deleted. The size grows with
+    /// the log while uploads are stalled, or the log would have a thousand segments per gigabyte.
     int segmentBytesMax(long logBytes) {
         var wanted = Math.max(bytes.orElse(Long.MAX_VALUE) / SEGMENTS_KEPT, logBytes / SEGMENTS_BEFORE_GROWTH);
         return Math.clamp(wanted, SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX);

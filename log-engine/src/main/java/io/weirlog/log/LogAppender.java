@@ -118,7 +118,7 @@ final class LogAppender {
         } catch (IOException e) {
             throw failedAppend(e);
         } catch (InternalError e) {
-            // How the JVM reports that a mapped page, here of an index, cannot be read or written.
+            // The JVM throws this error if a mapped index page cannot be read or written.
             throw state.poison(e);
         } catch (RuntimeException e) {
             state.poison(e);
@@ -152,7 +152,7 @@ final class LogAppender {
         } catch (IOException e) {
             throw failedAppend(e);
         } catch (InternalError e) {
-            // How the JVM reports that a mapped page, here of an index, cannot be read or written.
+            // The JVM throws this error if a mapped index page cannot be read or written.
             throw state.poison(e);
         } catch (RuntimeException e) {
             state.poison(e);
@@ -162,7 +162,7 @@ final class LogAppender {
         }
     }
 
-    /// The CRC covers neither offset nor epoch nor length, so these are checked by continuity.
+    /// Validates a leader's batches. The CRC omits offset, epoch and length, so these must continue the previous batch.
     private void checkFromLeader(ByteBuffer bytes) throws MalformedBatchException {
         var view = state.view();
         var expected = view.logEndOffset();
@@ -292,8 +292,8 @@ final class LogAppender {
         pending.clear();
     }
 
-    /// The batches are in the log already. So a page of an index that cannot be written fails no append: the next
-    /// one begins with new indexes.
+    /// Indexes the written batches. They are already in the log, so an unwritable index page does not fail the append;
+    /// the next append rebuilds the indexes.
     private void index(Segment active, int firstPosition) throws IOException {
         var indexes = active.indexes();
         var position = firstPosition;
@@ -326,7 +326,7 @@ final class LogAppender {
     private boolean mustRoll(Segment active, long filledBytes, long lastOffset, long maxTimestampMillis)
             throws IOException {
         var config = context.config();
-        return active.isCompleted() // The roll before could not open its files.
+        return active.isCompleted() // An earlier roll failed to open the next segment's files.
                 || filledBytes > config.rollBytes(state.view().sizeBytes())
                 || lastOffset - active.baseOffset() > Integer.MAX_VALUE
                 || spansTooLong(active, maxTimestampMillis)

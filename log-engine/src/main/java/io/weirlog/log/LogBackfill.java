@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Puts one segment from the archive before a tiered log, as far as its local retention keeps it. [#install] is for the
-/// log's owner; the other steps may run on any one thread.
+/// Downloads one archived segment and prepends it to a tiered log, within the log's local retention. [#install] runs on
+/// the log's owner thread; the other steps may run on any one thread.
 ///
 /// | Step, each durable before the next | A start after a crash |
 /// |---|---|
@@ -31,7 +31,7 @@ public final class LogBackfill implements AutoCloseable {
     private final long floor;
     private final long nowMillis;
 
-    /// The base of the first segment that stays. One whose front is deleted may be damaged there, and is replaced.
+    /// The base offset of the first segment to keep. A partly deleted segment is replaced, as its front may be damaged.
     private final long end;
 
     private long start;
@@ -130,7 +130,7 @@ public final class LogBackfill implements AutoCloseable {
         return true;
     }
 
-    /// Lost markers are rare and known only at the end, so the segment is then written a second time.
+    /// Has the segment written a second time if transaction markers are lost, which is rare and known only afterwards.
     private void resolve(DownloadedSegment current) throws IOException, MalformedBatchException {
         var markers = current.lostMarkers();
         markers.endAborted(abortedAtEnd);
@@ -211,7 +211,7 @@ public final class LogBackfill implements AutoCloseable {
         producers.checksums().storeIfThereIsRoom(state.view());
     }
 
-    /// The next opening deletes the temporary files of a closed log, whose directory may have another user by now.
+    /// Leaves a closed log's temporary files to the next recovery, because the directory may be in use again.
     @Override
     public void close() {
         if (segment != null) {

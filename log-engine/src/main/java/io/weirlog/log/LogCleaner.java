@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// A log whose cleaning fails is skipped for [#RETRY_AFTER], and the reason is kept. Other logs are unaffected. A log
 /// whose owner is busy waits only for the cleaner's backoff.
 public final class LogCleaner implements AutoCloseable {
-    /// A full disk may have got room, a damaged log may have been replaced.
+    /// A failed cleaning is retried after this time, since disk space may have been freed or a damaged log replaced.
     static final Duration RETRY_AFTER = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
@@ -239,7 +239,7 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /// Without a pause the cleaner would ask a busy owner in a loop.
+    /// Whether the log is in its backoff, which keeps the cleaner from retrying a busy owner in a tight loop.
     private boolean isDeferred(Entry entry) {
         var busyAtNanos = entry.busyAtNanos;
         return busyAtNanos.isPresent()
@@ -274,7 +274,7 @@ public final class LogCleaner implements AutoCloseable {
                     ? Optional.empty()
                     : Optional.of(entry.log.log().compaction().need(cleanPointMax.get(), wallMillis.getAsLong()));
         } catch (IOException | RuntimeException | InternalError e) {
-            // The last is how the JVM reports that a mapped page cannot be read or written.
+            // The JVM throws `InternalError` if a mapped page cannot be read or written.
             failed(entry, e);
             return Optional.empty();
         }
@@ -315,10 +315,10 @@ public final class LogCleaner implements AutoCloseable {
         lock.lock();
         try {
             if (entry.removed || closing) {
-                return; // It was closed under the cleaner's hands.
+                return; // The failure is expected, because the log or the cleaner is closing.
             }
             if (entry.failure != null) {
-                return; // Another thread has looked at it at the same time, and met the same.
+                return; // Another thread has already recorded a failure of this log.
             }
             counters.failed();
             entry.failure = new Failure(String.valueOf(e.getMessage()), nanoTime.getAsLong());

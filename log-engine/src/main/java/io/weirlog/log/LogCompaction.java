@@ -47,7 +47,7 @@ public final class LogCompaction {
                 .read(context.storage(), context.directory())
                 .orElse(0);
         if (firstDirtyOffset > state.view().logEndOffset()) {
-            // The log has lost its end: other records will take those offsets.
+            // The log has lost its tail. New records will reuse those offsets, and must not count as clean.
             OffsetFile.FIRST_DIRTY.write(context.storage(), context.directory(), 0);
             firstDirtyOffset = 0;
         }
@@ -251,7 +251,7 @@ public final class LogCompaction {
                 throws IOException, InterruptedException {
             return byOwner(() -> {
                 if (dropped.end() > 0) {
-                    // Dropping a late delete must raise the end, so that replicas in mid-copy notice the loss.
+                    // Dropping a late delete must raise `DroppedDeletes.end`, so that replicas in mid-copy notice.
                     var end = dropped.late()
                             ? new Offset(Math.max(dropped.end(), deletes.end().value() + 1))
                             : new Offset(dropped.end());

@@ -34,7 +34,7 @@ import java.util.OptionalLong;
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
 ///     retention nor compaction takes anything away
 /// @param held whether a recovery of the cluster suspends retention and compaction
-/// @param paused whether the leader refuses appends while a recovery takes newer heads
+/// @param paused whether the leader refuses appends while a recovery adopts newer archive heads
 /// @param localRetention present if the topic is tiered. It then replaces the other retention, which applies to the
 ///     archive
 public record LogConfig(

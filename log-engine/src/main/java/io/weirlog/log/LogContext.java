@@ -90,7 +90,7 @@ final class LogContext {
         } catch (SystemLimitException e) {
             throw e;
         } catch (IOException e) {
-            // The step does not need this file, and its caller would take the error for a failed write (L6).
+            // This file is only a probe. If the error were thrown, the caller would treat it as a failed write (L6).
             LOG.warn("{} cannot be opened: {}", file(LogFileNames.METADATA), e.toString());
         } finally {
             for (var opened : some) {

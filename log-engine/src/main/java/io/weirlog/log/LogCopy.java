@@ -162,7 +162,7 @@ public final class LogCopy {
         return bytes;
     }
 
-    /// The sparse indexes are too large to compare while the log is closed, and lookups validate their entries.
+    /// Whether a file's copy is up to date. Sparse indexes are large and validated by lookups, so only sizes count.
     private boolean isCurrent(String name) throws IOException {
         var copy = target.resolve(name);
         long bytes = storage.sizeBytes(source.resolve(name));

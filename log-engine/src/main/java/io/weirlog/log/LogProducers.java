@@ -183,8 +183,9 @@ final class LogProducers {
         return table;
     }
 
-    /// A replay reads only the header of a batch that continues its producer's sequence: a wrong id, epoch or sequence
-    /// would not. No marker would end the transaction of a wrong producer id.
+    /// Whether a replay must validate a batch's CRC. A header that continues its producer's sequence is trusted, since
+    /// a wrong id, epoch or sequence would not continue it. A batch that opens a transaction is always validated,
+    /// because no marker would end the transaction of a wrong producer id.
     private static boolean mayBeDamaged(RecordBatch header, ProducerTable table) {
         return !header.isControl()
                 && (table.opensTransaction(header)

@@ -148,7 +148,7 @@ final class LogReader {
         for (var index = view.segmentIndexOf(from); index < view.segmentCount(); index++) {
             var segment = view.segment(index);
             if (segment.isKnownToAbortNothing()) {
-                continue; // As all are where nothing is ever aborted.
+                continue; // This is the fast path for logs without aborted transactions.
             }
             if (!segment.retain()) {
                 return false;
@@ -176,7 +176,6 @@ final class LogReader {
         }
     }
 
-    /// The result of a completed search by timestamp.
     private record Search(Optional<TimestampAndOffset> found) {}
 
     /// Empty if a segment of this view is gone.

@@ -98,7 +98,7 @@ final class LogRecovery {
         return recovered;
     }
 
-    /// Closes the files and maps of all segments, if no log has taken them. A failed opening may be repeated for ever.
+    /// Releases the segments after a failed recovery, which may be retried indefinitely and so must not leak files.
     void abandon() {
         opened.forEach(Segment::release);
     }
@@ -306,10 +306,10 @@ final class LogRecovery {
             EpochFile.write(storage, context.directory(), epochs);
         }
         for (var segment : scanned.segments()) {
-            segment.transactions(); // Takes the checksums of the index now, while it is as the scan wrote it.
+            segment.transactions(); // Computes the index's checksums before the new file can be damaged.
         }
         if (!scanMarkers.isEmpty()) {
-            // No later scan rebuilds the indexes before the synced offset, so they must outlast the marker.
+            // Sync before the scan marker is deleted: no later scan rebuilds indexes before the synced offset.
             for (var segment : scanned.segments()) {
                 segment.sync();
             }

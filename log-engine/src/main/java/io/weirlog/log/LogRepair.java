@@ -66,7 +66,7 @@ public final class LogRepair {
         return new LogVerification(context, state, target, range);
     }
 
-    /// Closes the active segment if the repair of a marked range may have to replace it. By the owner.
+    /// Closes the active segment if the repair of a marked range may have to replace it. Owner thread only.
     public void prepare(OffsetRange mark) throws IOException {
         target.closeSegmentsBefore(
                 Math.max(mark.to().value(), target.deletes().end().value()));

@@ -23,8 +23,8 @@ final class LogRetention {
 
     /// The file descriptors needed to raise the log start. Segments without readers need none.
     private static final int FILES = 8;
-    /// A smaller active segment outlives the deletion of its records. Clients that delete each record after reading it
-    /// would otherwise cause a new segment each time.
+    /// The active segment is freed by a deletion of all its records only from this size on. Otherwise clients that
+    /// delete each record after reading it would cause a roll each time.
     private static final int FREED_ACTIVE_BYTES_MIN = 64 << 10;
 
     private final LogContext context;
@@ -113,7 +113,8 @@ final class LogRetention {
                 : Optional.of(new Offset(view.endOffset(expired - 1)));
     }
 
-    /// Records that only the archive has may have later timestamps than this log's. Their last upload bounds their age.
+    /// Whether the archived records before this log may be unexpired. Their timestamps may be later than the log's own,
+    /// so the time of the last upload is used.
     private boolean archiveMayBeFresh(LogView view, long trustedNow) {
         var millis = context.config().retentionMillis().orElse(Long.MAX_VALUE);
         return tier.head()
@@ -133,7 +134,7 @@ final class LogRetention {
         return tier.isEnabled();
     }
 
-    /// A slowly written segment would otherwise keep its archived records for `segment.ms`.
+    /// Whether to roll early. Otherwise a slowly written segment would keep its archived records for `segment.ms`.
     private boolean activeExceedsLocalRetention(long nowMillis) throws IOException {
         var view = state.view();
         var local = context.config().localRetention().filter(limits -> !limits.suspended());
@@ -208,7 +209,7 @@ final class LogRetention {
         if (offset.value() <= view.logStartOffset()) {
             return;
         }
-        // No append may come to close the segment: a full disk or quota refuses appends until there is room.
+        // Roll now to free the space. A full disk or quota refuses the appends that would otherwise cause the roll.
         if (offset.value() == view.logEndOffset() && view.activeBytes() >= FREED_ACTIVE_BYTES_MIN) {
             rollUnlessDamaged(view.active());
         }
@@ -222,7 +223,7 @@ final class LogRetention {
         startAtOrPoison(state.view().logEndOffset());
     }
 
-    /// The first roll after a clean start reads the segment's last batches. Damage there must not fail their deletion.
+    /// Skips the roll if loading the indexes finds damaged batches, because damage must not prevent their deletion.
     private void rollUnlessDamaged(Segment active) throws IOException {
         try {
             active.indexes();

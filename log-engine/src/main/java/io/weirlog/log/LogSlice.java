@@ -31,7 +31,7 @@ public final class LogSlice implements AutoCloseable {
 
         void release();
 
-        /// Records that the bytes before a position go to a socket by reference.
+        /// Records that the bytes before a position are sent zero-copy, so a socket may still refer to them.
         default void transferring(int endPosition) {}
     }
 
@@ -67,7 +67,6 @@ public final class LogSlice implements AutoCloseable {
         return new LogSlice(copy, baseOffset, nextOffset);
     }
 
-    /// The number of bytes.
     public int length() {
         return length;
     }

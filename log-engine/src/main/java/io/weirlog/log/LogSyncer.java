@@ -50,7 +50,6 @@ final class LogSyncer {
     /// The log state that a pending sync of the file system or the journal will make durable.
     record Covered(LogView view, int directoryChanges, long cuts, List<Segment> completed) {}
 
-    /// An operation on the log's files.
     @FunctionalInterface
     interface Step {
         void run() throws IOException;
@@ -269,7 +268,7 @@ final class LogSyncer {
             return Optional.empty();
         }
         var from = syncedBytes(view);
-        // A sync beside a roll may cover the new segment's name, but not the end of the closed segment.
+        // A sync concurrent with a roll may have covered the new file's name, but not the old segment's last bytes.
         var onlyGrew = from.isPresent()
                 && directoryChanges.get() == directoryChangesSynced
                 && firstToSync(view) == view.segmentCount() - 1
@@ -295,7 +294,7 @@ final class LogSyncer {
         return counts;
     }
 
-    /// Makes a member's entries before `end` dispensable.
+    /// Makes the log's own files durable before `end`, so that its journal entries up to there can be overwritten.
     ///
     /// @param isSynced whether a sync of the whole file system has covered them
     synchronized void checkpoint(JournalMember due, long end, boolean isSynced) throws IOException {
@@ -356,8 +355,8 @@ final class LogSyncer {
         }
     }
 
-    /// The owner may delete the segment at any time, and must neither wait for the disk nor close the files that
-    /// are being synced: that would look like a failure of the disk.
+    /// Retains the segment during the sync. The owner can then delete it without waiting for the disk, and without
+    /// closing its files in mid-sync, which would look like a disk failure.
     private static void syncUnlessDeleted(Segment segment) throws IOException {
         if (!segment.retain()) {
             return;
@@ -377,12 +376,12 @@ final class LogSyncer {
         } catch (SystemLimitException e) {
             throw e;
         } catch (IOException e) {
-            // A second sync would succeed without writing, and the log would void its entries in the journal (L8).
+            // Never retry: the sync would succeed without writing, and the log would drop its journal entries (L8).
             throw state.poisonBySync(e);
         }
         SegmentIndexes.sync(context, view.active().baseOffset());
         filesSynced(view);
-        leaveJournal(); // The directory is synced before the next write, which deletes the marker (L4).
+        leaveJournal(); // This becomes durable with the marker's deletion, before the next write (L4).
         syncedOffsetFile.write(syncedOffset);
         syncedOffsetFile.sync();
         CleanShutdownMarker.write(
@@ -398,7 +397,7 @@ final class LogSyncer {
     /// Leaves the journal and closes the synced-offset file. Waits for a sync that holds the lock.
     synchronized void release() throws IOException {
         try {
-            beforeRewrite(); // The next opener may cut the log, and does not know the key.
+            beforeRewrite(); // The next opener may truncate the log, and does not know the journal key.
         } catch (IOException e) {
             LOG.warn("{} depends on the journal until the node starts again", context.directory(), state.poison(e));
         }

@@ -5,7 +5,7 @@ import io.weirlog.common.Offset;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Relates a log to the archive that holds its older records. The metadata supply the head; the log does not store it.
+/// Relates a log to the archive of its older records. The head ([ArchiveHead]) comes from the metadata, not the log.
 ///
 /// The owner sets a head before it deletes anything that the head covers. So a thread that reads the log's start first,
 /// and the head afterwards, sees no gap between the two (A2).
@@ -45,8 +45,8 @@ public final class LogTier {
         guard = confirmedEnd;
     }
 
-    /// Returns whether the store has confirmed this log's archived records before an offset, and otherwise has them
-    /// checked (A9). Only the owner thread may call it.
+    /// Returns whether the object store is confirmed to hold this log's records before an offset. If not, it requests a
+    /// check (A9). Owner thread only.
     public boolean isConfirmedBefore(Offset offset) {
         var view = state.view();
         var end = Math.min(offset.value(), view.logEndOffset());
@@ -64,7 +64,7 @@ public final class LogTier {
         return end.isBefore(wanted.to()) ? view.segmentIndexOf(end.value()) : expired;
     }
 
-    /// Whether the partition's start is the head's. An import is archived only after it has ended.
+    /// Whether the archive determines the partition's start offset. An import is archived only after it has ended.
     public boolean isEnabled() {
         var config = context.config();
         return head.isPresent() || (config.localRetention().isPresent() && !config.importing());
@@ -80,8 +80,8 @@ public final class LogTier {
                 : known.get().start();
     }
 
-    /// Whether a recovery is open, and the log begins after the head's end. A lost history of the metadata has then
-    /// archived the records in between, and an operator can still take its head.
+    /// Whether a cluster recovery is open and the log starts after the archive's end. The records in between were then
+    /// archived under metadata that has been lost, and an operator can still adopt that newer head.
     public boolean awaitsNewerHead() {
         return context.config().held()
                 && isEnabled()
@@ -89,15 +89,15 @@ public final class LogTier {
                         > head.map(known -> known.end().value()).orElse(0L);
     }
 
-    /// A5: whether the log reaches the head's end, with the history that the archive has.
+    /// Whether the log reaches the archive's end offset and has not diverged from the archive (A5).
     public boolean continuesArchive() {
         var view = state.view();
         return head.map(known -> view.logEndOffset() >= known.end().value() && !contradicts(view, known))
                 .orElse(true);
     }
 
-    /// Whether another epoch at the head's end proves another history. It does not in the backlog of a formerly
-    /// compacted log: a replica that has copied a gap lacks the epochs within it.
+    /// Whether an epoch mismatch at the archive's end proves divergence. It does not in the backlog of a formerly
+    /// compacted log, because a replica that has copied a compaction gap lacks the epochs within that gap.
     public boolean canCompareEpochs(ArchiveHead known) {
         return known.contents().isPresent()
                 && known.lastEpoch().isPresent()
@@ -115,16 +115,16 @@ public final class LogTier {
                 : view.epochs().earliest().filter(archived::isAfter).isPresent();
     }
 
-    /// A2: the local copy may be deleted before this offset. A log with another history keeps everything, because
-    /// its epochs are the only evidence of that.
+    /// Returns the offset before which local records may be deleted (A2). A log that has diverged from the archive
+    /// keeps everything, because its epochs are the only evidence of the divergence.
     public Offset deletableEnd() {
         return head.filter(known -> !contradicts(state.view(), known))
                 .map(ArchiveHead::end)
                 .orElse(Offset.ZERO);
     }
 
-    /// Returns the offset where a new replica begins, if not at this log's start. A first segment whose damaged
-    /// front was deleted cannot supply the producers of that offset, so the replica takes it from the archive.
+    /// Returns where a new replica starts to fetch, if not at this log's start. It takes a partly deleted first segment
+    /// from the archive, because damage in the deleted part would prevent rebuilding the producer state.
     public Optional<Offset> tailStart() {
         var view = state.view();
         var start = view.logStartOffset();
@@ -149,7 +149,7 @@ public final class LogTier {
             return 0;
         }
         var bytesMax = local.bytes().orElse(Long.MAX_VALUE);
-        // Retention deletes whole segments, so less room than that is normal.
+        // Retention deletes whole segments, so a log is normally up to one segment below its size limit.
         var hasRoom = bytesMax - view.sizeBytes() >= Math.min(config.rollBytes(view.sizeBytes()), known.sizeBytes());
         var isSettled = settled.filter(last ->
                         last.start() == start && last.retention().hasLimitsOf(local) && last.millis() <= nowMillis)
@@ -161,7 +161,7 @@ public final class LogTier {
                 : 0;
     }
 
-    /// Whether the archive's oldest object is young enough for the disks. All later records then are too, whatever
+    /// Whether the archive's oldest object is within the local retention time. All later records then are too, whatever
     /// their timestamps, because retention deletes only from the front.
     boolean keepsOldest(long nowMillis) {
         var local = context.config().localRetention();
@@ -171,7 +171,7 @@ public final class LogTier {
                         .isPresent();
     }
 
-    /// Notes that this retention keeps nothing before `start` from this time on.
+    /// Records that `retention` keeps nothing before `start` from now on, so that no backfill is attempted.
     void settle(long start, LocalRetention retention, long nowMillis) {
         settled = Optional.of(new Settled(start, retention, nowMillis));
     }

@@ -114,7 +114,7 @@ final class LogTruncator {
             syncer.exclusively(() -> OffsetFile.LOG_START.write(context.storage(), context.directory(), start.value()));
         }
         producers.clear();
-        // No sync in between: it would note an offset that the moved log does not reach.
+        // Exclude syncs until the segment has moved: they could record a synced offset beyond the new log end.
         syncer.exclusively(() -> {
             cut(new Cut(0, 0, base), Math.min(base, start.value()), EpochHistory.EMPTY);
             // The log start offset must never precede the first segment, which would look like a lost segment.
@@ -140,7 +140,7 @@ final class LogTruncator {
         try {
             step.run();
         } catch (IOException | InternalError e) {
-            // The latter is how the JVM reports that a mapped page, here of an index, cannot be read or written.
+            // The JVM throws `InternalError` if a mapped index page cannot be read or written.
             throw state.poison(e);
         } catch (RuntimeException e) {
             state.poison(e);
@@ -150,7 +150,7 @@ final class LogTruncator {
 
     private int segmentsInUse(int first) {
         var view = state.view();
-        var count = 1; // The one that is cut.
+        var count = 1; // The truncated segment always counts.
         for (var i = first + 1; i < view.segmentCount(); i++) {
             count += view.segment(i).isRead() ? 1 : 0;
         }
@@ -228,7 +228,8 @@ final class LogTruncator {
         var aborted = old.transactions().endingBefore(cut.endOffset());
         var kept = Segment.active(context, old.baseOffset(), newIndexes(old, cut, aborted));
         kept.expectAborted(aborted);
-        // A cut in place would change bytes that wait in a socket. The second check sees a reader that has just left.
+        // Truncating in place would change bytes that a zero-copy send has queued in a socket. The second check covers
+        // a reader that finished just after the first.
         var retired = old.transferredEnd() <= cut.position() && old.retireIfUnused();
         var unread = retired && old.transferredEnd() <= cut.position();
         if (unread) {

@@ -118,7 +118,7 @@ final class NewLog {
         }
     }
 
-    /// Writes a text file under its first name, and its copy. Adds the file to those that have to be synced.
+    /// Writes a text file as `firstName` and its checksummed copy for `name`. Adds the file to `files`, to be synced.
     private void write(String name, String firstName, String content, List<String> files) throws IOException {
         SmallFiles.writeUnsynced(storage, context.file(firstName), content);
         SmallFiles.copyUnsynced(storage, context.file(name), content);

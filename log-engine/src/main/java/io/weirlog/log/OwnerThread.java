@@ -17,7 +17,6 @@ public interface OwnerThread {
         return new Offset(Long.MAX_VALUE);
     }
 
-    /// An operation that runs on the owner thread.
     @FunctionalInterface
     interface Step {
         void run() throws IOException;

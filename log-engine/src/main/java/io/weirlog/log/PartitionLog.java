@@ -178,8 +178,7 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// Gives a log without batches the producers and open transactions that its leader had at its end. Durable on
-    /// return.
+    /// Durably installs the leader's producer state and open transactions at the end offset of this empty log.
     public void restoreProducers(List<ProducerTable.Entry> entries) throws IOException {
         truncator.restoreProducers(entries);
     }
@@ -287,8 +286,8 @@ public final class PartitionLog implements AutoCloseable {
         }
     }
 
-    /// As [#truncateFullyAndStartAt], for a log of another history: no crash leaves its later records or its
-    /// producers at `start`, where they would seem to continue the archive (A5).
+    /// Works like [#truncateFullyAndStartAt], for a log that has diverged from the archive. No crash leaves its later
+    /// records or its producer state at `start`, where they would seem to continue the archive (A5).
     public void discardAndStartAt(Offset start) throws IOException {
         if (sizeBytes() > 0) {
             startAnew(logStartOffset());

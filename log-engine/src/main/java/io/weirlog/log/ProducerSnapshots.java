@@ -49,7 +49,6 @@ final class ProducerSnapshots {
         offsets.addAll(copied);
     }
 
-    /// A snapshot's offset and entries.
     record Found(long offset, List<Entry> entries) {}
 
     /// Returns the newest valid snapshot between `from` and `to`, both inclusive. Deletes the invalid ones it meets.
@@ -119,7 +118,7 @@ final class ProducerSnapshots {
                 if (!DiskFull.isCauseOf(e) || !hasEarlier(offset)) {
                     throw e;
                 }
-                // The snapshot gets the last room, because retention must roll the log to make more.
+                // Free space for the snapshot: retention needs it to roll the log, and so to free more.
                 removeEarlier(offset);
                 SmallFiles.replace(context.storage(), file, bytes.duplicate());
             }
@@ -131,7 +130,7 @@ final class ProducerSnapshots {
         }
     }
 
-    /// The snapshot follows, and its sync of the directory makes this name durable too.
+    /// Does not sync the directory, because the snapshot is written next and syncs it.
     private void writeEarlier(long offset, List<Entry> entries) throws IOException {
         removeEarlier(offset);
         var bytes = EarlierBatches.encode(entries);
@@ -156,7 +155,7 @@ final class ProducerSnapshots {
         }
     }
 
-    /// A full disk goes without the copy, because retention must roll the log to make room.
+    /// Skips the copy on a full disk, because retention must be able to roll the log to free space.
     private void writeCopy(long offset, ByteBuffer bytes) throws IOException {
         copied.add(offset);
         try {

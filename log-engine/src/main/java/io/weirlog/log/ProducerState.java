@@ -115,9 +115,9 @@ final class ProducerState {
                 : new OutOfOrder(expected, batch.baseSequence());
     }
 
-    /// An epoch has no gaps, so all its sequences before a known one were appended if it began at 0. The Kafka port,
-    /// where it may begin anywhere, does not rely on that. A sequence that may belong to the next round does not
-    /// count.
+    /// Whether the batch precedes all remembered ones. It is then a duplicate if the epoch began at sequence 0, because
+    /// sequences have no gaps. The Kafka port allows any first sequence, and does not rely on this. A sequence that
+    /// may have wrapped around does not count.
     private boolean isBeforeAllKnown(RecordBatch batch) {
         var recordsBetween = batches.getFirst().baseSequence() - batch.baseSequence();
         return batch.lastOffsetDelta() < recordsBetween && recordsBetween < OLD_RECORDS_MAX;

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 public final class ProducerTable {
     /// The number of batches that a producer may have in flight.
     static final int BATCHES_KEPT = 5;
-    /// Several MB of memory, and 1.4 MB for each snapshot.
+    /// This many producers take several MB of memory, and 1.4 MB in each snapshot.
     static final int PRODUCERS_MAX = 10_000;
     /// The most producers with an open transaction that one eviction pass skips.
     private static final int PASSED_OVER_MAX = 16;
@@ -85,7 +85,7 @@ public final class ProducerTable {
             earlier = List.copyOf(earlier);
         }
 
-        /// The part that a [ProducerSnapshot] holds.
+        /// Creates an entry without earlier batches, as a [ProducerSnapshot] stores it.
         public Entry(
                 long producerId,
                 short epoch,

@@ -2,7 +2,6 @@ package io.weirlog.log;
 
 import io.weirlog.common.Offset;
 
-/// The answer to a read.
 public sealed interface ReadResult {
     /// Whole batches, starting with the one that holds the requested offset. The caller must close the slice.
     record Slice(LogSlice slice) implements ReadResult {}

@@ -55,8 +55,8 @@ final class RepairPatch implements AutoCloseable {
         this.next = view.logStartOffset();
     }
 
-    /// Nobody has to supply the offsets before the log's start. Their epochs are forgotten, so a placeholder fits only
-    /// at the front of the segment.
+    /// Extends a hole before the log start back to its segment's base. Those offsets need no repair, but their epochs
+    /// are forgotten, so an empty batch can replace them only at the front of the segment.
     private List<OffsetRange> withDeletedFront(List<OffsetRange> found) {
         var joined = new ArrayList<OffsetRange>();
         for (var hole : found) {
@@ -82,7 +82,7 @@ final class RepairPatch implements AutoCloseable {
         return scope;
     }
 
-    /// Returns the end of the dropped deletes in the replica that widened the scope.
+    /// Returns [DroppedDeletes#end] of the replica whose answer widened the [RepairScope].
     long otherDeletesEnd() {
         return otherDeletesEnd;
     }
@@ -213,7 +213,7 @@ final class RepairPatch implements AutoCloseable {
             throws MalformedBatchException {
         var from = request.range().from().value();
         var lowest = lowestBase(from);
-        // The supplier's log may begin within the batch, so that its first offsets were given up.
+        // If the supplier's log starts inside a batch, that batch begins among the offsets that were skipped.
         var lowestWithRecords = skipped.isEmpty() || skipped.getLast().to().value() != from
                 ? lowest
                 : lowestBase(skipped.getLast().from().value());
@@ -225,8 +225,8 @@ final class RepairPatch implements AutoCloseable {
             var fits = batch.baseOffset() >= (batch.recordCount() > 0 ? lowestWithRecords : lowest)
                     && batch.nextOffset() <= end
                     && batch.leaderEpoch() == request.epoch().value();
-            // This log has never had a batch that overlaps its own. Records of another epoch are never left out: the
-            // checkpoint of epochs may be damaged together with its copy.
+            // A batch that overlaps this log's own batches was never in this log, so it may be skipped. Records of
+            // another epoch are never skipped, because the epoch checkpoint and its copy may both be damaged.
             var mayBeLeftOut = batch.recordCount() == 0
                     || (hasGaps && batch.leaderEpoch() == request.epoch().value() && !overlapsSuccessor(batch, end));
             if (batch.nextOffset() <= from || (!hasGaps && batch.baseOffset() > reached) || !(fits || mayBeLeftOut)) {

@@ -138,7 +138,7 @@ final class RepairRead {
     }
 
     private RepairAnswer batches(ByteArrayOutputStream found, long next) {
-        // Asked after the view was taken: compaction notes a dropped delete before it replaces the segment.
+        // Read `deletes()` after the view, because compaction records a dropped delete before it swaps the segment.
         return new RepairAnswer.Batches(
                 ByteBuffer.wrap(found.toByteArray()),
                 new Offset(next),
@@ -150,11 +150,11 @@ final class RepairRead {
         if (target.isRecovered()) {
             try (var headers = SegmentLookup.in(view, index).walkFrom(from)) {
                 if (headers.startPosition() > 0 && headers.next()) {
-                    headers.validateCrc(); // The index entry confirms the base offset only with a valid delta.
+                    headers.validateCrc(); // The base offset is certain only if the offset delta is intact.
                     cursor.seek(headers.position(), headers.header().baseOffset());
                 }
             } catch (DamagedLogException e) {
-                context.damage().report(e); // The cursor finds its way from the front.
+                context.damage().report(e); // The cursor then scans from the start of the segment.
             }
         }
         return cursor;

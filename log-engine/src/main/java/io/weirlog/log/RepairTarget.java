@@ -18,7 +18,7 @@ interface RepairTarget {
     /// @param highWatermark as far as the caller knows it
     long uncleanedFrom(Offset highWatermark);
 
-    /// Makes the offsets before `end` part of segments that take no more batches. By the owner.
+    /// Rolls the log if necessary, so that all offsets before `end` are in closed segments. Owner thread only.
     void closeSegmentsBefore(long end) throws IOException;
 
     /// Excludes compaction, which writes files of the same names; false if it is running.
@@ -32,9 +32,9 @@ interface RepairTarget {
     /// Makes compaction clean the log again from this offset. Owner thread only.
     void markDirtyFrom(long offset) throws IOException;
 
-    /// Removes the snapshots of producers before an offset. By the owner.
+    /// Removes the snapshots of producers before an offset. Owner thread only.
     void removeSnapshotsBefore(long offset) throws IOException;
 
-    /// Swaps a segment, crash-safely; false if the log no longer has it. By the owner.
+    /// Swaps a segment, crash-safely; false if the log no longer has it. Owner thread only.
     boolean replace(Segment old, long endOffset, CleanedSegment repaired) throws IOException;
 }

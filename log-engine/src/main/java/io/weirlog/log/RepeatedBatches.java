@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
-/// Distinguishes a retry from other records under the same sequence, by reading the first ones back from the log.
+/// Distinguishes a retry from different records with the same sequence, by reading the original back from the log.
 ///
 /// Nothing is remembered for this, so appends pay nothing, and the answer is the same after a restart and at a new
 /// leader. Keys, values and headers count. Times, compression and the bounds of batches do not, because brokers and
@@ -21,7 +21,7 @@ import java.util.concurrent.Semaphore;
 /// never refused. Only the log's owner may compare.
 public final class RepeatedBatches {
     private static final int SMALL_BYTES_MAX = 4 << 20;
-    /// A comparison holds up to three copies of the records on the heap.
+    /// The size limit of a comparison, which holds up to three copies of the records on the heap.
     private static final int LARGE_BYTES_MAX =
             Math.clamp(Runtime.getRuntime().maxMemory() / 8, SMALL_BYTES_MAX, 64 << 20);
     /// All logs share the heap, so only one compares a large batch at a time.
@@ -70,7 +70,7 @@ public final class RepeatedBatches {
         var header = RecordBatch.of(batch);
         var known = log.admission().batchesInEpochOf(header);
         if (known.isEmpty()) {
-            // A later batch of the same turn has ended the epoch.
+            // A later batch of the same append has started a new producer epoch.
             return compare(
                             log,
                             header,
@@ -78,7 +78,7 @@ public final class RepeatedBatches {
                     .orElse(new Verdict.Uncertain());
         }
         var oldest = known.getFirst();
-        // Each sequence in between has taken an offset.
+        // Each sequence between this batch and `oldest` took an offset, so the search can skip that many.
         var between = Math.max(0, oldest.baseSequence() - ProducerTable.lastSequence(header) - 1L);
         var search = search(log, header, oldest.baseOffset() - between);
         return compare(log, header, search.batches()).orElseGet(() -> {
@@ -89,7 +89,7 @@ public final class RepeatedBatches {
                 var first = search.batches().getFirst();
                 return hasNumbersOf(header, first) ? new Verdict.Retry(first) : new Verdict.Old();
             }
-            // The table has lost nothing since this leader began, so the producer has begun with that batch.
+            // The table is complete for this leader epoch, so an `oldest` from that epoch is the producer's first.
             var beganHere = log.epochAt(new Offset(oldest.baseOffset())).equals(log.latestEpoch());
             return beganHere || search.sawAll() ? new Verdict.Old() : new Verdict.Uncertain();
         });
@@ -165,7 +165,7 @@ public final class RepeatedBatches {
             if (slice.isEmpty() || slice.baseOffset().value() != batch.baseOffset()) {
                 return Optional.empty();
             }
-            // No codec adds a quarter to its input.
+            // No codec expands its input by a quarter, so a larger batch would exceed the limit.
             if (slice.length() > bytesMax + bytesMax / 4) {
                 throw new DecompressedTooLargeException(bytesMax);
             }

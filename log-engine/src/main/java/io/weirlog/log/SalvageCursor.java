@@ -169,8 +169,8 @@ final class SalvageCursor {
         var batchEnd = position + batch.sizeBytes();
         var batchEndOffset = batch.nextOffset();
         if (batchEnd == end) {
-            // A segment's last batch ends where the next segment begins. Otherwise the file is short, or the batch has
-            // moved.
+            // A segment's last batch must end where the next segment begins. Otherwise the file was shortened, or the
+            // batch's base offset is damaged.
             var isPlaced = batchEndOffset >= endOffset || (base == countedOffset && !hasGaps);
             var hasMoved = !afterDamage && base > nextOffset && nextOffset + batch.lastOffsetDelta() + 1 == endOffset;
             return isPlaced && !hasMoved ? Result.SOUND : Result.DAMAGED;
@@ -188,12 +188,12 @@ final class SalvageCursor {
                     ? Result.SOUND
                     : Result.DAMAGED;
         }
-        // A tail may be torn, and no end offset confirms it. The count from the front has to do then.
+        // An unsynced tail may be torn and has no known end offset, so the offset counted from the start suffices.
         var isPlaced = (hasTail && base == countedOffset) || isConfirmedFrom(batchEnd, batchEndOffset);
         return isPlaced && window.load(position, batchEnd - position) ? Result.SOUND : Result.DAMAGED;
     }
 
-    /// Whether the batches from a position on have room behind this offset, even if damage has raised the first ones.
+    /// Whether the batches from `start` on fit after `startOffset`, even if damage has raised their first base offsets.
     private boolean hasRoomFrom(int start, long startOffset) throws IOException {
         var position = start;
         var offset = startOffset;
@@ -292,8 +292,8 @@ final class SalvageCursor {
                 case SOUND -> {
                     var found = window.batchAt(position);
                     if (hasGaps && !hasRejected && found.baseOffset() < leastEnd) {
-                        // A lowered base offset looks like a gap before the successor. The bound may be wrong too, so
-                        // it costs one batch at most.
+                        // A base offset lowered by damage looks like a gap before the next batch. `leastEnd` may be
+                        // wrong too, so at most one batch is rejected for it.
                         hasRejected = true;
                         continue;
                     }
@@ -350,7 +350,7 @@ final class SalvageCursor {
         return end;
     }
 
-    /// Reads the file itself, because opening the indexes of a damaged segment may make them anew, and fail.
+    /// Finds the next sound batch in the raw index file. Opening the index could start a rebuild, which would fail.
     private int byIndex(int damaged) throws IOException {
         var entries = readIndex();
         while (entries.remaining() >= OffsetIndex.ENTRY_BYTES) {

@@ -64,13 +64,12 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
     private volatile @Nullable DamagedLogException unopenable;
 
     private volatile @Nullable TransactionIndex transactions;
-    /// Damaged ones that readers or a sync may still use. Under the segment's lock.
+    /// Damaged transaction indexes that readers or a sync may still use. Guarded by the segment's lock.
     private final List<TransactionIndex> replacedTransactions = new ArrayList<>();
 
     private volatile @Nullable SegmentFile reader;
     private volatile Storage.@Nullable WritableFile writer;
 
-    /// The size and end offset of a segment.
     private record Extent(int sizeBytes, long endOffset) {}
 
     private Segment(LogContext context, long baseOffset, @Nullable Extent cleanEnd) {
@@ -162,7 +161,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         release();
     }
 
-    /// Records that bytes before a position go to a socket by reference.
+    /// Records that the bytes before a position are sent zero-copy, so a socket may still refer to them.
     @Override
     public void transferring(int endPosition) {
         transferredEnd.accumulateAndGet(endPosition, Math::max);
@@ -386,7 +385,7 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
     void rejectIndexFiles() throws IOException {
         batchesDamaged = false;
         reject(indexes(), "the index files do not fit the log", null);
-        latestTimestampMillis = null; // It may have come from a shortened time index.
+        latestTimestampMillis = null; // The cached value may have come from a shortened time index.
     }
 
     /// Rejects indexes with a mapped page that cannot be read or written.

@@ -51,7 +51,7 @@ final class SegmentFile implements Closeable {
             var unreadable = new UnreadableLogException(path, position, e);
             if (failed.compareAndSet(false, true)) {
                 LOG.error("{}", unreadable.getMessage());
-                reports.report(unreadable); // A transport that sends a slice does not know whose it is.
+                reports.report(unreadable); // The transport that sends a slice cannot tell which log to report.
             }
             throw unreadable;
         }

@@ -172,7 +172,7 @@ final class SegmentIndexes implements AutoCloseable {
         return times;
     }
 
-    /// The latest time of all batches, indexed or not; −1 if none has one. By the owner, for the active segment.
+    /// Returns the active segment's largest timestamp, indexed or not; −1 if there is none. Owner thread only.
     long largestTimestampMillis() {
         return maxTimestampMillis;
     }

@@ -247,7 +247,7 @@ final class SegmentLookup {
                 if (header.lastOffset() >= offset) {
                     var fits = header.baseOffset() <= offset && header.maxTimestamp() == maxTimestampMillis;
                     if (!fits) {
-                        // The index may be the sound one: a new one would take its times from the damaged batch.
+                        // Rule out a damaged batch first: a rebuilt index would copy its wrong timestamp.
                         headers.validateCrc();
                     }
                     return fits;

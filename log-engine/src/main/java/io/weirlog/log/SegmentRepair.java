@@ -131,7 +131,7 @@ public final class SegmentRepair implements AutoCloseable {
         }
     }
 
-    /// Puts the new segment in place of the old one, and serves its offsets again. By the owner.
+    /// Puts the new segment in place of the old one, and serves its offsets again. Owner thread only.
     ///
     /// @throws IOException also if the log no longer has the segment
     public void install() throws IOException {
@@ -151,7 +151,8 @@ public final class SegmentRepair implements AutoCloseable {
         var lacksDeletes = patch.scope() == RepairScope.FROM_START;
         var deletesEnd = Math.min(patch.otherDeletesEnd(), offsets.to().value());
         if (lacksDeletes) {
-            // One less until the swap is durable: after a crash the two replicas must not look alike.
+            // Record `deletesEnd - 1` until the swap is durable. Otherwise a repair after a crash would assume that
+            // both replicas have dropped the same deletes.
             target.deletes().noteUpTo(new Offset(deletesEnd - 1));
         }
         if (!ready.install(target)) {

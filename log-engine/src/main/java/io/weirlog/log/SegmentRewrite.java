@@ -117,8 +117,8 @@ final class SegmentRewrite implements AutoCloseable {
         return own.sizeBytes();
     }
 
-    /// A hole before a torn tail seems to reach the end of the file. The supplied batches show where it really ends.
-    /// Damage of more than a bit in the last of them may continue into acknowledged batches, so it proves nothing.
+    /// Finds the unsynced tail after a hole that seems to reach the end of the file, from the supplied batches' sizes.
+    /// The local copy of the last one may differ by one bit at most: more damage may reach acknowledged batches.
     private void findTailAfter(RecordBatch supplied) throws IOException {
         if (!hasTail
                 || hasSeenEnd

@@ -78,7 +78,7 @@ final class SegmentScan {
             }
             return scan(in.map(arena, sizeBytes).asByteBuffer(), baseOffset, ends, indexes);
         } catch (InternalError e) {
-            // How the JVM reports that a mapped page cannot be read.
+            // The JVM throws this error if a mapped page cannot be read.
             throw new UnreadableLogException(file, 0, new IOException("a mapped page cannot be read", e));
         }
     }
@@ -106,7 +106,7 @@ final class SegmentScan {
         return new Result(at, Optional.empty());
     }
 
-    /// The epoch of a deleted batch does not count: the checkpoint cannot confirm it, so no repair would find it wrong.
+    /// Whether the batch precedes the epoch checkpoint. Its epoch is then ignored, because no repair can validate it.
     private boolean isDeleted(RecordBatch batch) {
         return knownEpochs.isPresent() && knownEpochs.get().beginsAfter(batch);
     }
@@ -119,8 +119,8 @@ final class SegmentScan {
         lastEpoch = batch.leaderEpoch();
     }
 
-    /// A base offset that damage has raised looks like a gap of compaction. But the batch then overlaps its successor,
-    /// or would have a known end only without the gap.
+    /// Whether damage has raised the batch's base offset. That looks like a compaction gap, but the batch then overlaps
+    /// its successor, or would end at a known batch boundary only without the gap.
     private boolean hasMoved(ByteBuffer segment, int successorAt, RecordBatch batch, Ends ends) {
         var bytesLeft = segment.limit() - successorAt;
         if (bytesLeft >= BatchFormat.HEADER_BYTES) {
@@ -131,7 +131,7 @@ final class SegmentScan {
                     return false;
                 } else if (successor.crcIsValid()
                         || (successor.magic() == BatchFormat.MAGIC && successor.baseOffset() > nextOffset)) {
-                    // A damaged successor counts too, if its offset is not what a torn write leaves.
+                    // An overlap with a damaged successor counts too, unless a torn write explains its offset.
                     return true;
                 }
             }

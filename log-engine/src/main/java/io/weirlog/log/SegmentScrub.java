@@ -123,7 +123,7 @@ final class SegmentScrub {
             throw corrupt("a batch's CRC is wrong");
         }
         try {
-            order.take(batch, Long.MAX_VALUE); // A batch that overlaps its successor is found there.
+            order.take(batch, Long.MAX_VALUE); // An overlap with the next batch is detected at that batch.
         } catch (MalformedBatchException e) {
             throw corrupt(String.valueOf(e.getMessage()));
         }

@@ -91,7 +91,7 @@ final class SegmentSwap {
     }
 
     private static boolean stillHas(LogView view, int index, List<Segment> old) {
-        // The active segment is never among them: it has records beyond the clean point, or none (C2).
+        // `old` never includes the active segment, which is empty or has records beyond the clean point (C2).
         if (index + old.size() >= view.segmentCount()) {
             return false;
         }

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Searches a log backwards for the batches that share sequences with a repeated one. Only the log's owner may search.
 final class SequenceSearch {
-    /// Other partitions wait during a search. Batches that were in flight together lie close to each other.
+    /// Bounds a search, which blocks other partitions. Batches that were in flight together lie close to each other.
     static final int HEADERS_MAX = 10_000;
 
     private final RecordBatch wanted;

@@ -65,7 +65,7 @@ final class SliceSearch {
         }
     }
 
-    /// An idle partition's latest batch may have been on the disk for long.
+    /// Validates the latest batch's header, which in an idle partition may be old enough to have been damaged.
     ///
     /// @return where the batch ends; the append may have written more batches
     private long validateLatest(LogView.Place latest) throws IOException {
@@ -124,7 +124,7 @@ final class SliceSearch {
     private Stop lastStop(SegmentLookup lookup, HeaderCursor first, int wanted) throws IOException {
         var stop = stopIn(() -> lookup.walkNear(first.endPosition(), wanted, upTo), lookup, first, wanted);
         var lastEpoch = view.epochs().epochAt(new Offset(stop.nextOffset() - 1));
-        // Readers check only that epochs never fall. That finds every wrong one only if both ends have the same epoch.
+        // Validate every header if the slice spans epochs, because readers check only that epochs never decrease.
         return lastEpoch
                         .filter(epoch -> epoch.value() != first.header().leaderEpoch())
                         .isPresent()
@@ -141,7 +141,7 @@ final class SliceSearch {
             while (headers.next()) {
                 var header = headers.header();
                 if (header.baseOffset() >= upTo || headers.endPosition() > wanted) {
-                    // A walk that begins here has not seen the slice's last batch.
+                    // If the walk began at this batch, the slice's last batch is not validated yet: search again.
                     return stop.position() < headers.position()
                             ? lastStop(lookup, first, headers.position())
                             : new Stop(headers.position(), header.baseOffset());
@@ -150,7 +150,7 @@ final class SliceSearch {
                 stop = new Stop(headers.endPosition(), header.nextOffset());
             }
         } catch (DamagedLogException e) {
-            first.validateCrc(); // Its own length may be the damage, and no limit bounds that.
+            first.validateCrc(); // The first batch's length may be the damaged field, and no read limit bounds it.
         }
         return stop;
     }

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The producers for a replica that begins after the deleted records of a log without an archive. For the log's owner.
+/// Computes the producer state for a replica that starts after an untiered log's deleted records. Owner thread only.
 ///
 /// Forgotten producers stay forgotten. Open transactions are left out: their earlier records are gone, and compaction
 /// may have dropped the markers that would end them.
@@ -38,7 +38,8 @@ public final class StartingProducers {
                 && start - view.segment(view.segmentIndexOf(start)).baseOffset() > SequenceSearch.HEADERS_MAX;
     }
 
-    /// The replica copies the rest of the last five batches. The last marker may come later, so it is left out.
+    /// Returns the producer's state before `start`. The replica fetches the later batches itself. The coordinator epoch
+    /// is left out, because its marker may lie after `start`.
     static Optional<Entry> before(Entry producer, long start) {
         var batches = Stream.concat(producer.earlier().stream(), producer.last().stream())
                 .filter(batch -> batch.lastOffset() < start)

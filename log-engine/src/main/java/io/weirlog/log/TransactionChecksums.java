@@ -95,7 +95,7 @@ final class TransactionChecksums {
         }
     }
 
-    /// A sum, so that an append can continue it. [TransactionIndex#decode] checks the order of the entries.
+    /// Returns a sum, which can be updated on append. [TransactionIndex#decode] checks the order of the entries.
     private static long checksumOf(List<AbortedTransaction> entries) {
         var bytes = ByteBuffer.allocate(TransactionIndex.ENTRY_BYTES);
         var crc = new CRC32C();

@@ -99,7 +99,7 @@ public final class TransactionIndex {
         return damaged;
     }
 
-    /// Marks the file for a rebuild by the owner. By any thread.
+    /// Marks the file for a rebuild by the owner. Any thread may call it.
     void reject() {
         damaged = true;
     }
@@ -264,7 +264,7 @@ public final class TransactionIndex {
             } catch (SystemLimitException e) {
                 throw e;
             } catch (IOException e) {
-                reject(); // The segment must be able to leave. Its readers validate whatever gets the name.
+                reject(); // Must not block the deletion. Readers validate any file that later has this name.
             }
         }
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// bodies    0                    2          3              staged, 0, staged (two batches' worth), 2, staged, 3
 /// ```
 ///
-/// The staging memory is pooled, so between two appends a log holds none. By the owner.
+/// The staging memory is pooled, so between two appends a log holds none. Owner thread only.
 final class WriteGroup {
     /// Up to this size a batch is copied.
     static final int COPIED_BYTES_MAX = 4096;

@@ -75,7 +75,7 @@ public record ArchiveHead(
         return new ArchiveHead(start, end, lastEpoch, changed, contents, backlogEnd);
     }
 
-    /// Returns this head with a start of at least `offset`, which is before the end or not after the start.
+    /// Returns this head with its start raised to `offset`. An offset that raises the start must be before `end`.
     public ArchiveHead from(Offset offset) {
         return offset.isAfter(start) ? new ArchiveHead(offset, end, lastEpoch, version, contents, backlogEnd) : this;
     }

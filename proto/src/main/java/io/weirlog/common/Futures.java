@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/// Helpers for `CompletableFuture`.
 public final class Futures {
     private Futures() {}
 

@@ -31,8 +31,8 @@ public final class SafeText {
         return replace(text, codePoint -> codePoint == '\n' || codePoint == '\t' ? Character.toString(codePoint) : "?");
     }
 
-    /// Returns the same JSON with its unsafe characters escaped. JSON itself demands that only below U+0020, so those
-    /// that remain there are white space between values.
+    /// Returns the same JSON with its unsafe characters escaped. Characters below U+0020 are kept: valid JSON already
+    /// escapes them inside strings, so they can only be white space between values.
     public static String ofJson(String json) {
         return replace(json, codePoint -> codePoint < ' ' ? Character.toString(codePoint) : escaped(codePoint));
     }

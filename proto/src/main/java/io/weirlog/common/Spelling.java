@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// Guesses what a misspelled word was meant to be.
 public final class Spelling {
-    /// Longer words are not guessed at: the distance takes the product of both lengths.
+    /// Longer words get no suggestion, because the edit distance takes time proportional to the product of the lengths.
     private static final int WORD_CHARS_MAX = 200;
 
     private Spelling() {}

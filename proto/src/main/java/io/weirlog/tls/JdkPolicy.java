@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 final class JdkPolicy {
     private static final String DISABLED = "jdk.tls.disabledAlgorithms";
 
-    /// BoringSSL negotiates none of these, because it serves only TLS 1.3 and connects only to nodes. The JDK's own
-    /// list differs between releases, and an operator may edit it in place, so it is no basis for a comparison.
+    /// Algorithms that BoringSSL never negotiates here, because it serves only TLS 1.3 and connects only to nodes. The
+    /// JDK's default list of disabled ones is no baseline: it varies by release, and operators may edit it.
     private static final Pattern NEVER_NEGOTIATED = Pattern.compile(
             "|SSLv[23]|TLSv1|TLSv1\\.1|DTLS.*|RC4|DES|3DES_EDE_CBC|anon|NULL|MD5withRSA|ECDH|TLS_RSA_.*"
                     + "|(DH|DiffieHellman|DSA)( .*)?|EC keySize < 224|\\w+_sha1 usage HandshakeSignature",
@@ -40,7 +40,7 @@ final class JdkPolicy {
                 .map(name -> name + " is set");
     }
 
-    /// A provider takes effect by preceding the JDK's own, as for FIPS.
+    /// Describes a security provider that overrides the JDK's own by preceding them, as for FIPS.
     private static Optional<String> provider() {
         return Arrays.stream(Security.getProviders())
                 .takeWhile(provider -> !provider.getName().equals("SunJCE"))

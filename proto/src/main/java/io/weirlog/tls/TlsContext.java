@@ -151,10 +151,10 @@ public final class TlsContext extends SslContext {
         if (!isNative()) {
             return jdk.newEngine(memory, peerHost, peerPort);
         }
-        // Only the engine of a handler decrypts several records in one call.
+        // Create the engine through a handler, because only then does it decrypt several TLS records per call.
         var engine = (ReferenceCountedOpenSslEngine)
                 boringSsl.orElseThrow().newHandler(memory, peerHost, peerPort).engine();
-        // A ticket of TLS 1.3 would last for two days, whatever the timeout of sessions is.
+        // Disable TLS 1.3 session tickets, which would last two days regardless of the session timeout.
         SSL.setOptions(engine.sslPointer(), SSL.SSL_OP_NO_TICKET);
         return engine;
     }

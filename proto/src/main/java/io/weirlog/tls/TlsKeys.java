@@ -19,7 +19,6 @@ public final class TlsKeys {
     private @Nullable TlsContent suspect;
     private boolean told;
 
-    /// The result of a reload.
     public sealed interface Reload {
         record Unchanged() implements Reload {}
 

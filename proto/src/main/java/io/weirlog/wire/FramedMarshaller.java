@@ -121,7 +121,7 @@ public final class FramedMarshaller<M extends MessageLite> implements Marshaller
     }
 
     private static void gather(InputStream stream, ByteBuffer target) throws IOException {
-        // Asked anew for each piece: a composite buffer may hold a heap part in the middle.
+        // Check each piece separately, because a composite buffer may have a heap part in the middle.
         while (target.hasRemaining()) {
             if (stream instanceof HasByteBuffer source && source.byteBufferSupported()) {
                 var piece = source.getByteBuffer();

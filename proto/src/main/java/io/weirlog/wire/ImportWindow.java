@@ -103,8 +103,8 @@ public final class ImportWindow {
         return Optional.empty();
     }
 
-    /// After an election a batch may reach the leader before its predecessor. A log that ends after the batch's offset
-    /// has other records there, and no retry changes that.
+    /// Whether the batch overtook its predecessor, as it may after an election. If the log instead ends after the
+    /// batch's offset, it has other records there and a retry cannot help.
     private static boolean isMissingPredecessor(Problem problem, InFlightBatch batch) {
         return problem.getReason() == ErrorReason.ERROR_REASON_UNEXPECTED_OFFSET
                 && problem.containsMetadata("log_end_offset")

@@ -124,7 +124,7 @@ final class CredentialProviders {
 
         Optional<String> optional(String name) throws StoreException {
             var value = values.getOrDefault(name, "").strip();
-            // The HTTP client would refuse such a header, and quote it.
+            // The HTTP client would refuse a header with control characters, and quote the secret in its error.
             if (value.chars().anyMatch(Character::isISOControl)) {
                 throw refused(name + " in " + origin + " contains a line break or another control character");
             }

@@ -68,7 +68,7 @@ final class S3Errors {
                         + (write ? writeAdvice(code, answer.statusCode()) : ""));
     }
 
-    /// The service refuses a missing or unsupported header with general codes, so the advice names the possible keys.
+    /// Suggests config keys to check, because services report a missing or unsupported header with generic error codes.
     private static String writeAdvice(String code, int status) {
         if (!GENERAL_CODES.contains(code)) {
             return "";

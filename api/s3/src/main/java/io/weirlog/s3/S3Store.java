@@ -49,7 +49,8 @@ final class S3Store implements ObjectStore {
             var request = upload.request(uploads.checksum()).bucket(bucket).key(path);
             uploads.encryption().ifPresent(request::serverSideEncryption);
             uploads.kmsKey().ifPresent(request::ssekmsKeyId);
-            // Colder classes bill a minimum size and time, and all other objects are small or short-lived.
+            // Only records get the storage class: cold classes bill a minimum size and duration, and all other objects
+            // are small or short-lived.
             if (key.endsWith(".records")) {
                 uploads.storageClass().ifPresent(request::storageClass);
             }
@@ -59,7 +60,7 @@ final class S3Store implements ObjectStore {
                         RequestBody.fromContentProvider(upload, body.sizeBytes(), "application/octet-stream"));
             } catch (RuntimeException e) {
                 if (S3Errors.isUnexplained(e)) {
-                    // Java's HTTP client drops the body of an early refusal. A listing fails with the reason.
+                    // Java's HTTP client drops the body of an early refusal, so get the reason from a listing.
                     var _ = list("", Optional.empty());
                 }
                 throw upload.bodyFailure().orElseGet(() -> errors.translate("write", key, e));

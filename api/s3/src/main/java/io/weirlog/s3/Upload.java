@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /// Streams the body of one put to the SDK, anew for each attempt. The body is never in memory as a whole.
 final class Upload implements ContentStreamProvider, Closeable {
-    /// The SDK reads 4 KiB at a time.
+    /// The body is buffered, because the SDK reads only 4 KiB at a time.
     private static final int BUFFER_BYTES = 256 * 1024;
 
     private final ObjectStore.Body body;

@@ -57,7 +57,7 @@ final class AbandonedUploads {
         return batches.differs;
     }
 
-    /// Drops the gaps whose object exists. The attempt to give it up may have failed before it was brought back.
+    /// Drops the gaps that overlap an existing object: giving it up may have failed, and it may have been restored.
     static List<ObjectSearch.Candidate> withoutCoveringGaps(List<ObjectSearch.Candidate> candidates) {
         var objects = candidates.stream()
                 .map(ObjectSearch.Candidate::object)

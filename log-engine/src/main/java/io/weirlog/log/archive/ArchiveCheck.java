@@ -21,7 +21,7 @@ public final class ArchiveCheck {
     /// Up to this many objects that the listing lacks are also requested, to distinguish missing from damaged ones.
     private static final int PROBES_MAX = 100;
 
-    /// With a request for each block, the store's latency would make deletions slower than uploads.
+    /// Blocks per request in the check before a deletion. With only one, deletions would be slower than uploads.
     private static final int DELETION_REQUEST_BLOCKS = 4;
 
     public enum Depth {

@@ -11,7 +11,7 @@ import io.weirlog.record.BatchFormat;
 /// @param latestTimestampMillis −1 if no record has a time, as in a batch's header
 public record ArchivedObject(
         String key, Offset start, Offset end, long sizeBytes, int footerBytes, long latestTimestampMillis) {
-    /// Returns the entry for records that were lost and given up. It has no object, and readers pass it.
+    /// Returns the entry for records that were lost and given up. It has no object, and readers skip it.
     public static ArchivedObject gap(OffsetRange offsets) {
         return new ArchivedObject("", offsets.from(), offsets.to(), 0, 0, BatchFormat.NO_TIMESTAMP);
     }

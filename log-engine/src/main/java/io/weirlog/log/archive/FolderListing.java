@@ -60,7 +60,7 @@ final class FolderListing {
                 .map(Sum::objects);
     }
 
-    /// The names of stored pages depend on this function.
+    /// This function must never change, because the names of stored pages depend on it.
     static long hash(String key, long sizeBytes) {
         var digest = UUID.nameUUIDFromBytes((key + " " + sizeBytes).getBytes(StandardCharsets.UTF_8));
         return digest.getMostSignificantBits() ^ digest.getLeastSignificantBits();

@@ -51,7 +51,7 @@ public record ManifestPrefix(ObjectStore store, Function<ArchiveKey.Kind, String
         return key;
     }
 
-    /// The block with the offset becomes an object of its own, so that only one block is in memory.
+    /// Copies the records before `end`. The block that spans `end` gets its own object, so only it is held in memory.
     private List<ArchivedObject> copyFront(ArchivedObject object, Offset end) throws IOException {
         if (object.isGap()) {
             return List.of(ArchivedObject.gap(new OffsetRange(object.start(), end)));

@@ -17,7 +17,7 @@ import java.util.function.Function;
 ///
 /// @param newKey returns a key that was never used
 record ManifestWriter(ObjectStore store, ArchiveHead head, Function<ArchiveKey.Kind, String> newKey, long nowMillis) {
-    /// Only the entries after the last page can stay in the manifest itself.
+    /// Packs the entries into pages. Only the entries after the last page can stay in the manifest itself.
     Manifest pack(
             NavigableMap<Offset, Manifest.Page> pages,
             Collection<Manifest.Entry> entries,

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// election, and then none of them is chosen.
 ///
 /// @param entries ascending, with a gap for each hole
-/// @param contested chosen objects that may be the uncommitted twins of others, so that a running sweep may delete them
+/// @param contested chosen objects that may be the uncommitted duplicates of others, which a running sweep may delete
 record ObjectChain(List<Manifest.Entry> entries, List<Loss> holes, List<Manifest.Entry> contested) {
     private static final String AMBIGUOUS = "the objects with these offsets contradict each other";
 

@@ -96,8 +96,8 @@ final class ObjectSearch {
                 .toList();
     }
 
-    /// Returns the versions that may have had several attempts: those with two manifests, or with an object whose end
-    /// an earlier one has too. The committed twin of any of their objects may be hidden without a trace.
+    /// Returns the versions whose upload may have been retried: those with two manifests, or with an object that ends
+    /// where an earlier one does. For any of their objects, the store may be hiding the attempt that was committed.
     private Set<Long> repeatedVersions() {
         var repeated = new HashSet<Long>();
         var withManifest = new HashSet<Long>();
@@ -136,7 +136,8 @@ final class ObjectSearch {
                 .isPresent();
     }
 
-    /// Many pages have no digest. So a difference counts only if another page or manifest lists the object.
+    /// Whether a page with a mismatching digest may list another object in place of this one. Many pages have no
+    /// digest, so the mismatch counts only if another page or manifest lists the object.
     private boolean mayListOther(Manifest.Page page, ArchivedObject object) {
         return mayBeListed(object.key())
                 && described.containsKey(object.key())
@@ -144,7 +145,8 @@ final class ObjectSearch {
                 && version(page.key()) >= version(object.key());
     }
 
-    /// Another attempt has the same version. A repair's object is later, and normally has the same size.
+    /// Whether `unknown` may hold the same offsets: a retried upload has the same version, and a repaired object has a
+    /// later version and normally the same size.
     ///
     /// @param isGapless false if the unknown object may simply belong into a hole
     private boolean mayBeTwin(ObjectStore.Entry unknown, ArchivedObject object, boolean isGapless) {
@@ -251,7 +253,7 @@ final class ObjectSearch {
         }
     }
 
-    /// Returns the end of the pages and objects that a manifest has from the committed head before it.
+    /// Returns the end offset of the pages and objects that a manifest inherited from the previous committed head.
     private static Offset inheritedEnd(Manifest manifest, long version) {
         return Stream.concat(
                         manifest.pages().stream()

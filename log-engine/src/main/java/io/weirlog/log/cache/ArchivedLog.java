@@ -129,13 +129,13 @@ public final class ArchivedLog implements BackfillSource {
         blocksFrom(object, offset).stream().findFirst().ifPresent(block -> blocks.load(object, block, isAhead));
     }
 
-    /// Begins in the second half of a block, so that a look at a topic's first records costs one download.
+    /// Reads ahead only from the second half of a block on, so that reading a topic's first records costs one download.
     private void readAhead(OpenObject open, List<Block> rest, Offset position) {
         var current = rest.getFirst();
         if (position.value() - current.start().value() < current.end().value() - position.value()) {
             return;
         }
-        // Small objects have one block each. After a large object, only the next one is near.
+        // Prefetch several objects after a small one, which has a single block, but only one after a large one.
         int successors =
                 open.reader().footer().blocks().size() == 1 ? open.successors().size() : 1;
         int count = Math.min(indexes.readAheadBlocks(), rest.size() - 1 + successors);
@@ -176,7 +176,7 @@ public final class ArchivedLog implements BackfillSource {
         return indexes.epochs(name, offset.plus(1)).flatMap(manifest -> manifest.epochAt(offset));
     }
 
-    /// Returns the latest epoch that is not after `asked`, and its end. An end at or after `upTo` may be too early.
+    /// Returns the latest epoch up to `asked`, with its end offset. An end at or after `upTo` is only a lower bound.
     public EpochEnd endOffsetForEpoch(LeaderEpoch asked, Offset upTo) throws IOException {
         var known = indexes.epochs(name, upTo);
         if (known.isEmpty()) {

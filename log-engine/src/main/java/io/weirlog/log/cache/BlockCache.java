@@ -154,7 +154,7 @@ final class BlockCache {
         }
     }
 
-    /// A reader that returns would otherwise get the failure until its old request reaches the head of the queue.
+    /// Drops expired requests early. Otherwise a reader's retries would fail until its old request left the queue.
     private void dropExpired() {
         waiting.removeIf(request -> {
             boolean expired = request.ticket().isExpired();
@@ -196,7 +196,7 @@ final class BlockCache {
         try {
             stored = files.download(request.object(), request.block());
         } catch (ArchiveReadException diskFailure) {
-            // The disk may have less room than the limit, and logs may need it.
+            // Evict and retry: the disk may be full below the cache's size limit, and the logs may need the space.
             long now = clockMillis.getAsLong();
             evict(Long.MAX_VALUE, entry -> entry.isSpent(now) || now >= entry.heldUntilMillis);
             stored = files.download(request.object(), request.block());

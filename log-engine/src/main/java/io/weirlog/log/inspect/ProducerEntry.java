@@ -26,7 +26,7 @@ public record ProducerEntry(
         var producerId = snapshot.getLong();
         var epoch = snapshot.getShort();
         var lastBatch = new LastBatch(snapshot.getInt(), snapshot.getLong());
-        snapshot.getInt(); // How many records that batch has before its last.
+        snapshot.getInt(); // Skips the batch's last offset delta.
         var timestampMillis = snapshot.getLong();
         var coordinatorEpoch = snapshot.getInt();
         var transactionStart = snapshot.getLong();

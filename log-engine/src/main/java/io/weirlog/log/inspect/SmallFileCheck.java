@@ -97,7 +97,7 @@ final class SmallFileCheck {
         return OptionalLong.empty();
     }
 
-    /// One of the two slots may be torn, both may not.
+    /// Checks `synced-offset`, in which at most one of the two slots may be torn.
     void syncedOffset(long endOffset) throws IOException {
         var file = files.file(LogFiles.SYNCED_OFFSET);
         if (!Files.exists(file)) {

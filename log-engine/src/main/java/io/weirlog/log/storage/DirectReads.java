@@ -44,7 +44,7 @@ final class DirectReads {
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException | UnsupportedOperationException e) {
-            return fallBack(file, e); // If the cause is not the option, an ordinary read meets it too.
+            return fallBack(file, e); // An ordinary read reports any error that `O_DIRECT` did not cause.
         }
         try (var channel = opened) {
             // One call: it returns fewer bytes only at the file's end, or before a block that cannot be read.
@@ -58,7 +58,7 @@ final class DirectReads {
         }
     }
 
-    /// Java and the system both refuse a read that is not aligned, and neither has an exception of its own for it.
+    /// Whether Java or the kernel refused an unaligned read. Neither has a distinct exception type for that.
     private static boolean isRefusal(IOException failure) {
         var message = String.valueOf(failure.getMessage());
         return message.contains("block size") || message.contains("Invalid argument");

@@ -81,7 +81,7 @@ public final class ReopenedChannel implements Closeable {
         synchronized (this) {
             var current = channel;
             if (current != null && current.isOpen()) {
-                return current; // Another user has opened it for all.
+                return current; // Another thread has already reopened the channel.
             }
             checkOpen(new ClosedChannelException());
             try {

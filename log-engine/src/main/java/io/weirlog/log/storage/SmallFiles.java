@@ -46,7 +46,7 @@ public final class SmallFiles {
     /// failure or a full disk may leave the file without a copy, but never with the old copy.
     public static void replace(Storage storage, Path file, String content) throws IOException {
         var bytes = content.getBytes(UTF_8);
-        // The replacement overwrites the copy first, and may never end.
+        // Repair the file first: the replacement overwrites its copy, and a crash may then prevent the rename.
         if (storage.exists(file) && storage.exists(temporary(file))) {
             mend(storage, file, false);
         }

@@ -61,7 +61,7 @@ public final class FolderStore implements ObjectStore {
         }
     }
 
-    /// Deletes the files of puts that a crash ended. A new file supplies the time, since a file server has its own.
+    /// Deletes the files of crashed puts. The current time comes from `fresh`, because a file server has its own clock.
     private void deleteAbandoned(Path fresh) throws IOException {
         long nowMillis = storage.lastModifiedMillis(fresh).orElse(0);
         for (var name : storage.list(incoming)) {

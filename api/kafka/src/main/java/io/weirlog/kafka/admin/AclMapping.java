@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /// Maps access rules to Kafka's ACL bindings, and back.
 public final class AclMapping {
     private static final String USER = KafkaPrincipal.USER_TYPE + ":";
-    /// Kafka's tools pass principals of any type through.
+    /// The principal prefix for roles. Kafka's tools pass principals of any type through.
     private static final String ROLE = "Role:";
 
     private static final String ANY_HOST = "*";

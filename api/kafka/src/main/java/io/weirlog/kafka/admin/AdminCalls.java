@@ -44,7 +44,7 @@ final class AdminCalls {
 
     private static final int WAIT_MILLIS_MAX = 300_000;
     private static final int CONCURRENT_MAX = 32;
-    /// Bounds the answer, which is larger than the request.
+    /// Limits the items of a request, and so the response, which is larger than the request.
     private static final int ITEMS_MAX = 10_000;
     /// The maximum number of partitions that the service accepts in one call.
     private static final int PARTITIONS_MAX = 1_000;
@@ -112,7 +112,7 @@ final class AdminCalls {
             return;
         }
         if (archiveDeadline.isExpired()) {
-            // A deletion with an id outlasts its call, so the nearing deadline does not shorten its upload.
+            // With a request id the deletion outlives this call, so the deadline does not cut its last upload short.
             request.setRequestId(Uuids.bytes(UUID.randomUUID()));
         }
         var answer = translated(() -> AdminServiceGrpc.newBlockingStub(services)

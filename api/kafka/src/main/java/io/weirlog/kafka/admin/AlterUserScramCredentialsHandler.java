@@ -119,7 +119,6 @@ public final class AlterUserScramCredentialsHandler
         };
     }
 
-    /// The changes for one user.
     private record Change(String user, List<ScramCredentialDeletion> deleted, List<ScramCredentialUpsertion> set) {}
 
     private Set<ScramMechanism> mechanismsOf(String user) {

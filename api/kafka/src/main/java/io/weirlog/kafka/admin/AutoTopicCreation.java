@@ -78,7 +78,7 @@ final class AutoTopicCreation {
             LOG.info("topic {} was created because {} looked for it", name, context.client());
             return true;
         } catch (TopicExistsException e) {
-            return true; // Another broker was asked for it, too.
+            return true; // Another broker has created the topic concurrently.
         } catch (ApiException e) {
             budget.take(System.nanoTime())
                     .ifPresent(leftOut -> LOG.warn(

@@ -110,7 +110,7 @@ final class BrokerConfigChanges {
         return change.value().strip();
     }
 
-    /// Kafka also accepts `True`.
+    /// Normalises a value, because Kafka also accepts `True`.
     private static String plain(String value) {
         return value.matches("(?i)true|false") ? value.toLowerCase(Locale.ROOT) : value;
     }

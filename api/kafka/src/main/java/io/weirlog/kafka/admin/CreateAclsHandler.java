@@ -67,8 +67,7 @@ public final class CreateAclsHandler extends BrokerHandler<CreateAclsRequestData
         result.setErrorCode(error.error().code()).setErrorMessage(error.message());
     }
 
-    /// The service takes all rules of a call or none. If they would lock their author out, each half is tried
-    /// by itself.
+    /// Adds the rules in one atomic call. If they would lock their author out, retries each half separately.
     private static List<ApiError> add(AdminCalls calls, List<AclRule> rules) {
         try {
             calls.askAccess(service -> service.alterRules(

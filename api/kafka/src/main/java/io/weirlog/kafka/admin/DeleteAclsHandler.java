@@ -29,7 +29,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// Deletes the access rules that match filters. As in [CreateAclsHandler], they share as few changes as they can.
+/// Deletes the access rules that match filters, in as few metadata changes as possible (see [CreateAclsHandler]).
 public final class DeleteAclsHandler extends BrokerHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
     public DeleteAclsHandler(ServedBroker broker) {
         super(broker, ApiKeys.DELETE_ACLS, 1, 3, DeleteAclsResponse::new);

@@ -91,7 +91,6 @@ public final class DeleteRecordsHandler extends BrokerHandler<DeleteRecordsReque
         return Reply.now(answer);
     }
 
-    /// The result for one partition.
     private record Result(long logStart, Errors error) {
         static Result of(DeletedRecords deleted) {
             return deleted.hasProblem()

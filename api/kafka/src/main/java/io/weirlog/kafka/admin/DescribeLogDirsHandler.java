@@ -94,7 +94,7 @@ public final class DescribeLogDirsHandler
         list(id, SmallFiles.directoryOf(log.directory()), replica, kept);
     }
 
-    /// Kafka calls the copy a future replica. Its lag is estimated from its size, because bytes are copied.
+    /// Lists a move's target as a future replica. The lag is estimated from its size, because a move copies bytes.
     private void addCopy(MoveStatus move, Path target, Map<Path, Map<String, DescribeLogDirsTopic>> kept) {
         var id = move.replica().id();
         long lag = switch (partitions.view(id)) {

@@ -69,7 +69,7 @@ final class KafkaBrokerConfigs {
                 config.settings().stream().map(ConfigResult.Setting::key));
         names.distinct().forEach(name -> {
             var value = layers.values(name).stream().findFirst();
-            // Tools compare the dynamic configs with those that they have set, so each appears under one name.
+            // List a dynamic config under one name only, because tools compare the list with what they have set.
             boolean isStored = value.filter(one -> one.origin() instanceof ConfigOrigin.Stored)
                     .isPresent();
             if (!isStored || !KafkaConfigNames.sharedKeys().contains(name)) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Translates topic configs. Most of Kafka's exist here under the same name.
 public final class KafkaTopicConfigs {
-    /// Kafka does not know these. They are described as read-only, so that MirrorMaker does not copy them to Kafka.
+    /// Configs that Kafka lacks. They are described as read-only, so that MirrorMaker does not copy them to Kafka.
     private static final Set<String> OWN =
             Set.of(TopicConfigs.DURABILITY, TopicConfigs.IMPORTING, TopicConfigs.RETENTION_QUEUE);
 
@@ -85,7 +85,7 @@ public final class KafkaTopicConfigs {
         return configs;
     }
 
-    /// Kafka also accepts `True`, and spaces around a value.
+    /// Normalises a value, because Kafka also accepts `True`, and spaces around a value.
     private static String plain(TopicConfigKey key, String value) {
         var text = value.strip();
         return type(key) == DescribeConfigsResponse.ConfigType.BOOLEAN ? text.toLowerCase(Locale.ROOT) : text;

@@ -96,7 +96,7 @@ public final class MetadataHandler extends BrokerHandler<MetadataRequestData, Me
         }
     }
 
-    /// The names of topics that were asked for by id are known only in the response.
+    /// Authorizes the topics that were requested by id, whose names are known only in the response.
     private static void hideTopicsById(
             MetadataRequestData request, MetadataResponseData answer, RequestAuthorizer authorizer) {
         var ids = request.topics().stream()

@@ -118,7 +118,7 @@ public abstract class ApiHandler<Q extends ApiMessage, R extends ApiMessage> {
                 allowed -> authorize(allowed, context));
     }
 
-    /// Runs the steps without access control too, because responses list the authorized operations (KIP-430).
+    /// Runs the authorization steps even without access control, so that responses list the operations (KIP-430).
     protected final void reportsOperations() {
         reportsOperations = true;
     }

@@ -25,7 +25,6 @@ public final class Frame extends AbstractReferenceCounted {
         return bytes.nioBuffer();
     }
 
-    /// The number of bytes.
     public int length() {
         return bytes.readableBytes();
     }

@@ -138,7 +138,7 @@ public final class KafkaErrors {
             case AppendRefusal.InternalTopic() -> Errors.INVALID_TOPIC_EXCEPTION;
             case AppendRefusal.UnknownPartition() -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
             case AppendRefusal.DiskFull _ -> Errors.KAFKA_STORAGE_ERROR;
-            // Producers pass this error's message to the application. After one that they retry, they report a timeout.
+            // Producers show this fatal error's message. A retriable error would surface only as a timeout.
             case AppendRefusal.QuotaFull _ -> Errors.POLICY_VIOLATION;
             case AppendRefusal.Failed() -> Errors.UNKNOWN_SERVER_ERROR;
             case AppendRefusal.UnexpectedOffset _ -> Errors.INVALID_REQUEST;
@@ -147,7 +147,7 @@ public final class KafkaErrors {
             case AppendRefusal.UnknownProducer _ -> Errors.UNKNOWN_PRODUCER_ID;
             case AppendRefusal.ProducerFenced _ -> Errors.INVALID_PRODUCER_EPOCH;
             case AppendRefusal.OutsideTransaction _, AppendRefusal.TransactionNotOpen _ -> Errors.INVALID_TXN_STATE;
-            // Clients of all versions try again after this.
+            // Clients of all versions retry after this error.
             case AppendRefusal.NotEnoughReplicas _, AppendRefusal.TransactionUnconfirmed _ ->
                 Errors.NOT_ENOUGH_REPLICAS;
             case AppendRefusal.Overloaded _, AppendRefusal.Paused _, AppendRefusal.TimedOut _ ->

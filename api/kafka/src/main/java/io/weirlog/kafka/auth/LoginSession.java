@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// Only the connection's thread reads the identity. The thread of a login sets it, and no other request is served
 /// meanwhile.
 public final class LoginSession {
-    /// Clients log in as soon as they are connected.
+    /// The time allowed for a login. It can be short, because clients log in as soon as they connect.
     private static final long LOGIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /// The APIs that need no login.
@@ -165,7 +165,7 @@ public final class LoginSession {
     private void checkStillHolds() {
         var before = known.get();
         if (before.isEmpty()) {
-            return; // A certificate holds as long as the connection.
+            return; // A certificate login stays valid for the life of the connection.
         }
         var login = before.get();
         if (login.expiresNanos()
@@ -178,7 +178,7 @@ public final class LoginSession {
         }
         var access = dependencies.access().get();
         if (access == login.access()) {
-            return; // As with almost all requests.
+            return; // The access metadata is unchanged, which is the usual case.
         }
         if (login.proof().login().missesRoles(access)) {
             throw new InvalidRequestException("the cluster has roles now, and those in its token cannot be read");

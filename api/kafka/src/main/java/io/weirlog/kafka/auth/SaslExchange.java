@@ -53,7 +53,7 @@ public interface SaslExchange {
             return new Proof(login, access -> access.user(login.user().name()));
         }
 
-        /// A token that is not in the metadata was given out for a password, or by another issuer.
+        /// Ties the login to the token, or else to its user: session tokens and external ones are not stored.
         static Proof byToken(Login login, String token) {
             var id = AccessToken.idOf(sha256(token));
             return new Proof(asSession(login), access -> {
@@ -62,7 +62,7 @@ public interface SaslExchange {
             });
         }
 
-        /// A session token counts as the password only in its first minute, which a connection outlasts.
+        /// Downgrades the login, because a session token proves the password only in its first minute.
         private static Login asSession(Login login) {
             return login.user().method() == LoginMethod.PASSWORD
                     ? new Login(new Principal.User(login.user().name(), LoginMethod.SESSION), login.expiresAt())

@@ -37,7 +37,7 @@ public final class ConsumerGroupHeartbeatHandler
         extends GroupHandler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
     private static final int JOINS = 0;
     private static final int LEAVES = -1;
-    /// A static member stops, and expects to come back.
+    /// The member epoch with which a static member leaves temporarily.
     private static final int PAUSES = -2;
 
     private final ConsumerMembers members;
@@ -63,7 +63,7 @@ public final class ConsumerGroupHeartbeatHandler
         return handle(request, context);
     }
 
-    /// A member sends its subscription only when that changes, and the rules may have changed since.
+    /// Authorizes the assigned topics, because the ACLs may have changed since the member last sent its subscription.
     @Override
     public void filterResponse(
             ConsumerGroupHeartbeatResponseData response,
@@ -144,8 +144,8 @@ public final class ConsumerGroupHeartbeatHandler
         });
     }
 
-    /// A member that is unknown joins again. One that was replaced must not: two processes with the same instance id
-    /// would fence each other for ever.
+    /// Returns the error that makes an unknown member rejoin. A replaced static member is fenced instead, because two
+    /// processes with the same instance id would otherwise fence each other for ever.
     private static RuntimeException unknownMember(
             Collection<GroupReply.MemberDescription> members, Optional<InstanceId> instance) {
         var isReplaced = instance.isPresent()
@@ -179,7 +179,7 @@ public final class ConsumerGroupHeartbeatHandler
         return groups.from(context).ask(heartbeat).thenApply(reply -> {
             var now = (GroupReply.Membership) reply;
             members.answered(group, member, ConsumerMember.after(metadata, held, now));
-            // A member that sends its subscription again may have missed an answer.
+            // Resend the assignment with a repeated subscription: a response may have been lost.
             return response(now, now.epoch() != epoch || request.subscribedTopicNames() != null);
         });
     }

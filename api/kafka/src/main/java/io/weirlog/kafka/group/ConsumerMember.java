@@ -8,8 +8,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// The last known state of a member whose coordinator assigns (KIP-848). Such a member sends only what has changed
-/// since its last heartbeat, but the group expects to hear all of it each time.
+/// The last known state of a member of a KIP-848 consumer group. Such a member sends only what has changed since its
+/// last heartbeat, but the coordinator expects the full state each time.
 ///
 /// It also reports only once that it has given up a partition. The coordinator may have begun a new epoch by then, and
 /// ignores the report. `held` keeps it, so that the next heartbeat repeats it.

@@ -8,9 +8,9 @@ import io.weirlog.coordinator.group.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Members whose coordinator assigns (KIP-848) and that send their heartbeats to this broker. Thread-safe.
+/// The members of KIP-848 consumer groups that send their heartbeats to this broker. Thread-safe.
 public final class ConsumerMembers {
-    /// The coordinator removes silent members earlier.
+    /// How long an entry is cached after its last update. The coordinator removes a silent member before that.
     private static final Duration KEPT = Duration.ofMillis(2L * GroupConfig.SESSION_MILLIS_DEFAULT);
 
     private final Cache<Key, ConsumerMember> members =

@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Reads the options of a member whose coordinator assigns (KIP-848). The member sends all of them when it joins, and
-/// later only those that have changed.
+/// Reads the options of a member of a KIP-848 consumer group. The member sends all of them when it joins, and later
+/// only those that have changed.
 final class ConsumerOptions {
     /// A pattern that matches no topic. Clients that match patterns themselves may find none, and subscribe to nothing.
     private static final String NOTHING = "";

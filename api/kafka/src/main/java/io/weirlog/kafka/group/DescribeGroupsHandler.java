@@ -32,8 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.utils.Utils;
 
-/// Describes classic groups. Older tools know no other API for that, so a group whose coordinator assigns is shown as
-/// a classic one.
+/// Describes classic groups. KIP-848 groups are shown as classic too, because older tools know no other API.
 public final class DescribeGroupsHandler extends GroupHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
     /// From this version on the answer has an error for an unknown group. Before, it is a group in the state Dead.
     private static final int NOT_FOUND_SINCE = 6;

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Sends requests to the coordinators on this broker. Clients find their coordinator themselves, so nothing is passed
 /// on to other brokers. A refusal fails the future with one of Kafka's errors.
 public final class GroupCalls {
-    /// Shorter than the request timeouts of clients.
+    /// The longest wait for a coordinator. It is shorter than the request timeouts of clients.
     private static final long ANSWER_MILLIS_MAX = 10_000;
 
     private final LocalGroups groups;
@@ -78,7 +78,7 @@ public final class GroupCalls {
                             if (failure == null) {
                                 return reply(given);
                             }
-                            // The one error after which all clients, old ones included, retry all of these requests.
+                            // Only `NOT_COORDINATOR` makes all client versions retry every group request.
                             throw failure instanceof TimeoutException
                                     ? Errors.NOT_COORDINATOR.exception("the group's coordinator did not answer in time")
                                     : new CompletionException(failure);

@@ -33,8 +33,8 @@ public final class GroupErrors {
             case INVALID_SESSION_TIMEOUT -> Errors.INVALID_SESSION_TIMEOUT;
             case NOTE_TOO_LONG -> Errors.OFFSET_METADATA_TOO_LARGE;
             case LIMIT_REACHED -> Errors.GROUP_MAX_SIZE_REACHED;
-            case BUSY -> Errors.NOT_COORDINATOR; // See GroupCalls.
-            // The commit fails. After an error about the epoch, clients would retry it for ever.
+            case BUSY -> Errors.NOT_COORDINATOR; // All clients retry after this error.
+            // This error fails the commit. After a stale-epoch error, clients would retry the commit for ever.
             case PARTITION_NOT_OWNED -> Errors.UNKNOWN_MEMBER_ID;
             case UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
             case TRANSACTION_ENDED -> Errors.INVALID_TXN_STATE;
@@ -52,7 +52,7 @@ public final class GroupErrors {
         throw new CompletionException(cause);
     }
 
-    /// Maps a failure for members whose coordinator assigns (KIP-848).
+    /// Maps a failure for the members of KIP-848 consumer groups.
     ///
     /// @param oldEpoch replaces the error about the generation, which they do not know
     static ApiException of(Throwable failure, Errors oldEpoch) {

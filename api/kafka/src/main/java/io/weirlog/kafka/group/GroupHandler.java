@@ -41,7 +41,7 @@ public abstract class GroupHandler<Q extends ApiMessage, R extends ApiMessage> e
                 broker.entries().groups(), topics, broker.dependencies().executor());
     }
 
-    /// A client that has just reset its member id may send the empty one. It joins again after this error.
+    /// Rejects the empty member id of a client that has just reset it, with an error that makes the client rejoin.
     static ClassicRequest.Ref member(MemberId member, int generation, @Nullable String instance) {
         if (member.value().isEmpty() && instance == null) {
             throw Errors.UNKNOWN_MEMBER_ID.exception("the member id is empty");

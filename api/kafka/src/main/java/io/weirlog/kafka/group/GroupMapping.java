@@ -11,7 +11,7 @@ import org.apache.kafka.common.GroupType;
 final class GroupMapping {
     private GroupMapping() {}
 
-    /// Whether the group has members whose coordinator assigns.
+    /// Whether the group has members that use server-side assignment (KIP-848).
     static boolean hasConsumers(GroupSummary group) {
         return group.classic().isEmpty() && group.members() > 0;
     }
@@ -46,7 +46,7 @@ final class GroupMapping {
                 .orElse(group.epoch() == 0 ? "" : ConsumerProtocol.PROTOCOL_TYPE);
     }
 
-    /// Kafka's name. Its uniform assignor is sticky too.
+    /// Returns Kafka's name for an assignor. Kafka's `uniform` assignor is sticky too.
     static String assignor(AssignorKind kind) {
         return switch (kind) {
             case STICKY, UNIFORM -> "uniform";

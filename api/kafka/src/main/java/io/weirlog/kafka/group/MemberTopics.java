@@ -40,7 +40,7 @@ final class MemberTopics {
             var rest = whole.topics().stream().filter(visible).toList();
             return Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(rest)));
         } catch (SchemaException _) {
-            return bytes; // The member has none yet, or has sent bytes of another form.
+            return bytes; // The member has no subscription yet, or it has an unknown format.
         }
     }
 
@@ -55,7 +55,7 @@ final class MemberTopics {
                     ? bytes
                     : Utils.toArray(ConsumerProtocol.serializeAssignment(new Assignment(rest)));
         } catch (SchemaException _) {
-            return bytes; // The member has none yet, or the leader has sent bytes of another form.
+            return bytes; // The member has no assignment yet, or it has an unknown format.
         }
     }
 }

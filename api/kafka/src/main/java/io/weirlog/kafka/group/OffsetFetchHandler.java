@@ -117,7 +117,7 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 .filter(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))
                 .map(topic -> ClusterView.id(topic.topicId()))
                 .toList();
-        // A consumer fails if the response says that its topic does not exist.
+        // Wait for new topics, because a consumer fails if the response says that its topic does not exist.
         return topics.onceKnown(List.of(), ids).thenCompose(_ -> fetchKnown(wanted, request.requireStable(), version));
     }
 

@@ -52,7 +52,7 @@ public final class SyncGroupHandler extends GroupHandler<SyncGroupRequestData, S
         });
     }
 
-    /// Java consumers fail if this API reports that the coordinator is loading. Kafka has them join again, too.
+    /// Reports a loading coordinator as a rebalance, as Kafka does. Java consumers would otherwise fail on SyncGroup.
     static ApiException syncFailure(ApiException error) {
         return error instanceof CoordinatorLoadInProgressException
                 ? Errors.REBALANCE_IN_PROGRESS.exception(error.getMessage())

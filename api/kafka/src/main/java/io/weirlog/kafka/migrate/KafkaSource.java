@@ -62,7 +62,7 @@ public final class KafkaSource implements AutoCloseable {
     public static KafkaSource open(Map<String, String> properties) {
         var all = new HashMap<String, Object>();
         all.put(AdminClientConfig.CLIENT_ID_CONFIG, "weirlog-migrate");
-        // Kafka's clients compare the two, so a default for one could contradict the user's value for the other.
+        // Kafka's clients compare these two timeouts, so a default for one could conflict with the user's other one.
         var timeouts =
                 List.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
         if (timeouts.stream().noneMatch(properties::containsKey)) {

@@ -103,7 +103,7 @@ final class SourceAcls {
 
     private static Optional<String> widening(
             AclBinding binding, AccessRule rule, List<LostDenial> lost, boolean anonymous) {
-        // Kafka compares a host as text with the client's address, so another spelling has allowed nothing.
+        // Kafka compares hosts as text, so a host with a non-canonical spelling has never matched a client there.
         if (!rule.host().toString().equals(binding.entry().host())
                 || binding.entry().host().contains("/")) {
             return Optional.of("Kafka may match no address with this host, and Weirlog would: if you mean it, add the"
@@ -114,7 +114,7 @@ final class SourceAcls {
             return Optional.of("it may be limited by a denial that cannot be moved: "
                     + denial.get().text());
         }
-        // Kafka's listeners demand a login by themselves. Here only the rules do.
+        // Kafka's listeners require a login regardless of ACLs. In Weirlog only the rules require one.
         if (!anonymous && (isEverybody(rule) || rule.principal().equals(ClientIdentity.ANONYMOUS))) {
             return Optional.of(
                     "it would serve gRPC and HTTP clients without a login: to accept that, give --anonymous");

@@ -12,7 +12,6 @@ public final class SourceBatches implements AutoCloseable {
     private final TopicPartition partition;
     private final BatchFetcher fetcher;
 
-    /// The result of one read.
     public sealed interface Found {
         /// Contiguous batches that start at the requested offset. Their ranges also cover the offsets of missing and
         /// aborted records. The list is empty if no further records are stable yet.

@@ -60,7 +60,7 @@ public final class SourceRecords implements AutoCloseable {
         return Optional.ofNullable(records.poll());
     }
 
-    /// Continues at the log's start if retention has moved it past the position. Otherwise the log has lost its end.
+    /// Seeks to the log start if retention has moved it past `missing`. Otherwise fails, because the log was truncated.
     private void skipDeleted(long missing) {
         try {
             consumer.seekToBeginning(List.of(partition));

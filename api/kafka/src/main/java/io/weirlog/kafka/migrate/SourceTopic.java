@@ -31,7 +31,6 @@ public record SourceTopic(
         return TopicConfigs.effective(configs).longValue(TopicConfigs.MAX_MESSAGE_BYTES);
     }
 
-    /// Returns whether the cleanup policy includes compaction.
     public boolean isCompacted() {
         return TopicConfigs.effective(configs).list(TopicConfigs.CLEANUP_POLICY).contains("compact");
     }

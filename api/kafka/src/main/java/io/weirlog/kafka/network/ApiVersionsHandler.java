@@ -42,7 +42,7 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData, ApiVer
         return Reply.now(response(Errors.NONE));
     }
 
-    /// A client whose version is too new gets this with an error, always in version 0, and asks again (KIP-511).
+    /// Builds the response. A client whose version is too new gets it in version 0 with an error and retries (KIP-511).
     ApiVersionsResponseData response(Errors error) {
         var image = images.get();
         var answer = new ApiVersionsResponseData().setErrorCode(error.code()).setFinalizedFeaturesEpoch(image.index());

@@ -75,14 +75,13 @@ final class FrameReader {
         BARE_MESSAGE
     }
 
-    /// The result of looking for the next frame.
     sealed interface Next {
         record Whole(Frame frame) implements Next {}
 
         /// More bytes must arrive first.
         record Incomplete() implements Next {}
 
-        /// The next request is read only after [#admit].
+        /// The request's header has arrived. Its body is read only after [#admit].
         record Announced(short apiKey, String clientId, int bytes) implements Next {}
 
         /// There is no memory for the next request now.
@@ -117,7 +116,7 @@ final class FrameReader {
     @SuppressWarnings("ReferenceEquality")
     void add(ByteBuf bytes) {
         if (bytes == gathering) {
-            bytes.release(); // They are in their place already.
+            bytes.release(); // The network has read directly into the request's buffer.
             return;
         }
         arrivedBytes += bytes.readableBytes();
@@ -187,7 +186,7 @@ final class FrameReader {
                 gathering = buffers.directBuffer(frameBytes, frameBytes);
             } catch (OutOfMemoryError e) {
                 giveRoomBack(room, frameBytes);
-                return NO_ROOM; // Others hold what the bound would allow.
+                return NO_ROOM; // The budget has room, but direct memory is used up elsewhere.
             }
         }
         var target = gathering;

@@ -34,7 +34,7 @@ public final class HandlerRegistry {
         add(versions);
     }
 
-    /// A handler whose author forgot its permissions would serve every client that has logged in.
+    /// Refuses a handler that declares no permissions, because it would serve every client that has logged in.
     private void add(ApiHandler<?, ?> handler) {
         var key = handler.key();
         if (!handler.declaresAccess() && !LoginSession.BEFORE_LOGIN.contains(key)) {

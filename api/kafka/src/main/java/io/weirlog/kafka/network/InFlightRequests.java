@@ -22,7 +22,6 @@ final class InFlightRequests {
     /// The mode shared by all requests that are waiting or unsent.
     private Pipelining pipelining = Pipelining.SERIAL;
 
-    /// One request and, once it is answered, its result.
     static final class Entry {
         private final Exchange exchange;
         private @Nullable Result result;
@@ -96,7 +95,7 @@ final class InFlightRequests {
         List.copyOf(waiting).forEach(entry -> entry.exchange.context().hurry().complete(null));
     }
 
-    /// Ends all waiting: the connection ends.
+    /// Makes all handlers stop waiting, because the connection is closing.
     void stop() {
         List.copyOf(waiting).forEach(entry -> entry.exchange.context().stop());
     }

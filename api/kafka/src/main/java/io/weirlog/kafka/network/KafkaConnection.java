@@ -99,14 +99,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         changedNanos = clock.nanoTime();
         intake.add((ByteBuf) read);
-        // Shards take their turns on this thread if they can, after all received batches have been queued.
+        // Queue all received batches first. Shards then run their appends on this thread if they can.
         CallerRunsExecutor.within(() -> proceed(context));
     }
 
     /// Starts every request that may start now.
     private void proceed(ChannelHandlerContext context) {
         if (proceeding) {
-            return; // An answer was there at once.
+            return; // This is a reentrant call from a request that was answered immediately.
         }
         proceeding = true;
         try {
@@ -197,7 +197,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             send(context);
             proceed(context);
         } catch (RuntimeException | Error e) {
-            exceptionCaught(context, e); // It would be lost with the future that called this.
+            exceptionCaught(context, e); // The calling future would swallow the exception.
         }
     }
 

@@ -138,7 +138,7 @@ public final class KafkaListener implements ClientListener {
                     open(channel, client);
                 }
                 case ClientConnections.Entry.Refused(var leave, var _) -> {
-                    // The protocol has no error for this.
+                    // Kafka's protocol has no error for a refused connection.
                     leave.run();
                     var _ = channel.close();
                 }
@@ -153,7 +153,7 @@ public final class KafkaListener implements ClientListener {
             meters().connected();
             var _ = channel.closeFuture().addListener(_ -> meters().disconnected());
             if (drains) {
-                var _ = channel.close(); // It connected while the others were being drained.
+                var _ = channel.close(); // The client connected during the drain.
             }
             // Register before the first byte arrives, or silent connections could occupy the slots that users need.
             Runnable keepPlace = dependencies.login().mode() == AuthMode.ON
@@ -265,7 +265,7 @@ public final class KafkaListener implements ClientListener {
         var _ = listening.close();
         for (var connection : connections) {
             if (connection.pipeline().get(KafkaConnection.class) == null) {
-                var _ = connection.close(); // It has sent nothing yet.
+                var _ = connection.close(); // This client has sent nothing yet.
             } else {
                 connection.pipeline().fireUserEventTriggered(new KafkaConnection.Drain());
             }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Measures one port: its requests like those of gRPC, its connections, and their bytes without those of TLS.
 public final class PortMeters implements AutoCloseable {
     private static final String PROTOCOL = "kafka";
-    /// Fetches and members of groups wait as long as their clients let them, and slow appends are logged one by one.
+    /// These APIs are not logged as slow: fetches and group requests wait by design, and appends have their own log.
     private static final Set<ApiKeys> SLOW_IS_NOT_LOGGED =
             Set.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH, ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP, ApiKeys.PRODUCE);
 

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// quota and hold no memory while they wait. Used by the connection's thread.
 ///
 /// The protocol cannot report this wait, and clients give up a request after 30 seconds. So a request that has waited
-/// for long is served on credit, and its answer reports the debt.
+/// for long is served beyond the quota, and its response reports the throttle time.
 final class QuotaGate {
     private static final Duration WAIT_MAX = Duration.ofSeconds(15);
-    /// A client with more debt than this gets no credit. Otherwise it could evade its quota by reconnecting.
+    /// A client whose throttle time exceeds this is not served early, or it could evade its quota by reconnecting.
     private static final Duration DEBT_MAX = Duration.ofMinutes(1);
 
     private final Throttle throttle;
@@ -43,7 +43,7 @@ final class QuotaGate {
         return waiting != null;
     }
 
-    /// Admits the announced request, now or at its turn.
+    /// Admits the announced request, immediately or once its quota allows.
     ///
     /// @param admitted runs on `thread` if the request had to wait
     void enter(FrameReader.Next.Announced request, ClientIdentity client, Executor thread, Runnable admitted) {

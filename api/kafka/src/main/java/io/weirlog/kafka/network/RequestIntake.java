@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Nothing more is read while a request waits to start, for memory or for its turn, or while the client is beyond a
 /// quota. The network then holds back what the client sends.
 final class RequestIntake {
-    /// A timer, not a wake-up: the allocator does not announce free memory, and each finished append would wake
-    /// all waiting connections while the broker is overloaded.
+    /// The interval for polling for free memory. The allocator gives no notification, and one per finished append would
+    /// wake all waiting connections while the broker is overloaded.
     private static final long ROOM_RETRY_MILLIS = 10;
 
     private final KafkaListener port;
@@ -33,7 +33,6 @@ final class RequestIntake {
     private @Nullable Exchange next;
     private boolean lacksRoom;
 
-    /// The calls to the connection.
     interface Connection {
         /// Resumes request processing after a wait.
         void proceed(ChannelHandlerContext context);
@@ -72,7 +71,7 @@ final class RequestIntake {
         return next;
     }
 
-    /// The request has started.
+    /// Removes the request that [#peek] returned, once it has started.
     void remove() {
         next = null;
     }
@@ -157,7 +156,7 @@ final class RequestIntake {
         }
     }
 
-    /// Ends a wait for a turn that has taken too long.
+    /// Ends a request's wait for its quota if the wait has taken too long.
     void expireWait(ChannelHandlerContext context, long nowNanos) {
         switch (gate.expire(nowNanos)) {
             case NONE -> {}

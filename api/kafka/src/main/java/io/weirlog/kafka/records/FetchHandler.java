@@ -57,7 +57,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         this.bytesMax = broker.config().limits().maxFetchBytes();
     }
 
-    /// With several disks, one that hangs must not stop the clients of the others, who share the network's thread.
+    /// Runs inline only with one disk. With several, a hung disk must not block the network thread for the others.
     @Override
     public Pipelining pipelining() {
         return dependencies.oneDisk() ? Pipelining.SERIAL_INLINE : Pipelining.SERIAL;

@@ -131,7 +131,7 @@ final class PartitionFetcher {
         });
     }
 
-    /// A follower in the reader's rack. Empty for an offset outside the log: a follower would send the reader back.
+    /// Returns a follower in the client's rack; empty for an out-of-range offset, which a follower would redirect back.
     private Optional<BrokerId> nearer(TopicPartition id, long offset) {
         if (request.rackId().isEmpty()) {
             return Optional.empty();
@@ -196,8 +196,8 @@ final class PartitionFetcher {
         }
     }
 
-    /// Clients repeat such a fetch at once. So a leader holds the error back like an empty answer, until another
-    /// partition has records, its role ends or the fetch's time is over.
+    /// Returns a storage error. Clients retry it without backoff, so a leader delays it like an empty response: until
+    /// another partition has records, leadership ends or the fetch times out.
     private FetchedPartition unreadable(TopicPartition id, FetchPartition wanted) {
         var never = new FetchedPartition.More(id, new Offset(Long.MAX_VALUE), isolation, Optional.empty());
         return new FetchedPartition(
@@ -216,7 +216,7 @@ final class PartitionFetcher {
 
     private FetchedPartition refused(TopicPartition id, FetchPartition wanted, ReadRefusal refusal) {
         if (refusal instanceof ReadRefusal.Truncated(var epoch, var endOffset)) {
-            // Only a client that named an epoch gets this response, and it knows the field.
+            // Only a client that sent its last fetched epoch gets here, so it understands `divergingEpoch`.
             return atOnce(answer(wanted)
                     .setDivergingEpoch(
                             new EpochEndOffset().setEpoch(epoch.value()).setEndOffset(endOffset.value())));

@@ -108,8 +108,8 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
         return found.more().orElseThrow().watch(dependencies.partitions(), wake);
     }
 
-    /// Records that have just been written are in memory, so the connection's thread hardly ever waits for the disk.
-    /// With several disks, one that hangs must not stop the clients of the others, who share that thread.
+    /// Chooses the thread that reads. Fresh records are in the page cache, so the network thread can read them. It does
+    /// not with several disks, because a hung disk must not block the clients of the others.
     @Override
     protected Executor reader(List<FetchedPartition> found) {
         return dependencies.oneDisk() && found.size() <= IN_PLACE_PARTITIONS_MAX

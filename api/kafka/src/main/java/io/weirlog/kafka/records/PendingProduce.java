@@ -29,8 +29,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class PendingProduce {
     /// From this version on, a broker that is not the leader names the leader in its response (KIP-951).
     private static final int LEADERS_SINCE = 10;
-    /// In this version a batch outside a transaction lets the producer abort and continue. Later ones open the
-    /// transaction.
+    /// The Produce version that reports a batch outside a transaction as `TRANSACTION_ABORTABLE`. In later versions the
+    /// batch opens the transaction.
     private static final int ABORTABLE_IN = 11;
 
     private final PartitionLookup partitions;
@@ -131,7 +131,7 @@ final class PendingProduce {
                     repeated.first()
                             .ifPresentOrElse(
                                     first -> appended(first.baseOffset().value(), first.appendTimeMillis()),
-                                    // A sequence may start anywhere at this port, so the batch may never have come.
+                                    // The batch may never have arrived: this port allows any first sequence.
                                     () -> failed(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER));
                 case AppendResult.NotAppended(var refusal) -> {
                     failed(

@@ -196,7 +196,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
                 : Optional.of(RecordBatch.of(batch)).filter(RecordBatch::hasProducer);
     }
 
-    /// A producer may learn of a new partition before this broker does, and then sends its first batch again.
+    /// Remembers a first batch for a partition that this broker does not know yet, because the producer will retry it.
     private void awaitIfFirst(FirstBatches.Partition unknown, ByteBuffer batch) {
         if (unknown.topic().length() <= MetadataLimits.TOPIC_NAME_CHARS_MAX) {
             sequenced(batch)
@@ -205,7 +205,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
         }
     }
 
-    /// Appends the bytes if they are one batch. One that is cut short fails the checks that all batches go through.
+    /// Appends the bytes if they are exactly one batch. A truncated batch is rejected later, by the usual validation.
     private void offer(
             TopicPartition id,
             FirstBatches.Partition asked,

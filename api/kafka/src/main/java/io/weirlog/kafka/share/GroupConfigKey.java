@@ -163,7 +163,7 @@ enum GroupConfigKey {
                                 : Isolation.ISOLATION_READ_COMMITTED);
             case LOCK_DURATION -> settings.setLease(ProtoTimes.duration(Long.parseLong(value)));
             case DELIVERY_LIMIT -> settings.setMaxAttempts(Integer.parseInt(value));
-            // A stored text would outlast a resume over gRPC.
+            // Do not store the config's text, which would be stale after a resume over gRPC.
             case PAUSED -> settings.setPaused(Boolean.parseBoolean(value)).removeShareConfigs(key);
             case DEAD_TOPIC -> settings.setDeadTopic(value);
             case RENEW, SESSION_TIMEOUT, HEARTBEAT_INTERVAL, COPY_RECORD, RECORD_LOCKS, ASSIGNMENT_INTERVAL -> {}

@@ -202,7 +202,7 @@ final class LeasedBatches implements AutoCloseable {
                     .map(one -> MemoryRecords.readableRecords(one.isCut() ? cut(one) : copy(one.batch())))
                     .toList();
             long bytes = copies.stream().mapToLong(MemoryRecords::sizeInBytes).sum();
-            // The estimate assumes records of equal size.
+            // Check the actual size too, because the estimate assumes records of equal size.
             if (isDamaged || bytes <= bytesMax) {
                 parts.addAll(copies);
                 sizeBytes += bytes;

@@ -99,7 +99,7 @@ final class PendingShareFetch {
                         taken.isPresent() ? taken(taken.get(), wish) : CompletableFuture.completedFuture(null));
     }
 
-    /// An error of the coordinator would be thrown from the consumer's `poll`, so the answer only lacks records.
+    /// Answers without records if the coordinator fails, because an error code would make the consumer's `poll` throw.
     private CompletableFuture<Void> failed(Throwable failure, QueueRequest.Wish wish) {
 
         acknowledgements.failed(failure);
@@ -124,7 +124,7 @@ final class PendingShareFetch {
                 });
     }
 
-    /// The connection, the login or the right may have ended during the wait.
+    /// Whether the connection, the login and the permission are still valid after the wait.
     private boolean mayDeliver() {
         return !context.end().isDone()
                 && context.connection().login().lapse().isEmpty()

@@ -34,10 +34,10 @@ public final class ShareFetchHandler extends BrokerHandler<ShareFetchRequestData
 
     private static final int WAIT_MILLIS_MAX = 60_000;
 
-    /// A client should soon learn of an error, but it repeats its fetch without a pause.
+    /// The wait before an error response. It is short, but not zero, because clients refetch without backoff.
     private static final int ERROR_WAIT_MILLIS = 50;
 
-    /// With `record_limit` a client waits at one broker at a time, so it must move on while another one has records.
+    /// The wait while another broker may have records. With `record_limit`, a client polls one broker at a time.
     private static final int PASSING_WAIT_MILLIS = 5;
 
     private final ShareGroups groups;

@@ -112,7 +112,7 @@ public final class ShareGroupHeartbeatHandler
                 .setMemberId(member.id())
                 .setMemberEpoch(member.epoch())
                 .setHeartbeatIntervalMs(GroupConfigKey.HEARTBEAT_INTERVAL.number(view.settings()));
-        // A member that sends its subscription again may have missed an answer.
+        // Resend the assignment if the member repeats its subscription, because it may have missed a response.
         return member.epoch() != request.memberEpoch() || request.subscribedTopicNames() != null
                 ? response.setAssignment(assignment(member))
                 : response;

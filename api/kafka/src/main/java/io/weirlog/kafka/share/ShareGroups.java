@@ -175,7 +175,7 @@ public final class ShareGroups {
                 : settings(session.group()).thenApply(GroupConfigKey.LOCK_DURATION::number);
     }
 
-    /// Returns the defaults if the coordinator does not answer. The request's own call reports that.
+    /// Returns the defaults if the coordinator does not answer. The request's next coordinator call reports the error.
     private CompletableFuture<QueueSettings> settings(String group) {
         return queues.recent(group).exceptionally(_ -> QueueView.MISSING).thenApply(QueueView::settings);
     }

@@ -34,7 +34,7 @@ public final class AddOffsetsToTxnHandler
                 .orElseThrow(() -> Errors.COORDINATOR_LOAD_IN_PROGRESS.exception("there is no topic for groups yet"));
         var added = new TreeSet<TopicPartition>();
         added.add(partition);
-        // The transaction's coordinator may not know the topic yet. For this API clients do not retry that error.
+        // The coordinator may not know the topic yet, and clients do not retry `UNKNOWN_TOPIC_OR_PARTITION` here.
         return addPartitions(request.transactionalId(), producer, added, context.version())
                 .thenApply(error ->
                         error == Errors.UNKNOWN_TOPIC_OR_PARTITION ? Errors.COORDINATOR_LOAD_IN_PROGRESS : error)

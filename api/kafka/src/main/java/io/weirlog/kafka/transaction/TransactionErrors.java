@@ -20,7 +20,7 @@ final class TransactionErrors {
         return switch (reason) { // No default: a new reason must not compile until it has an error code.
             case UNKNOWN_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
             case FENCED -> fenced(known);
-            // Clients that lack this error keep their epoch, which the abort has fenced.
+            // Clients without `TRANSACTION_ABORTABLE` keep their epoch, which the abort has fenced.
             case ABORTED -> known.hasAbortable() ? Errors.TRANSACTION_ABORTABLE : fenced(known);
             case NOT_OPEN, ENDED_OTHERWISE -> Errors.INVALID_TXN_STATE;
             case ENDING, IN_PROGRESS -> Errors.CONCURRENT_TRANSACTIONS;

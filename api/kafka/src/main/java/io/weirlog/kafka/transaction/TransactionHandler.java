@@ -25,7 +25,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 /// A handler that calls this broker's transaction coordinators. Clients find their coordinator themselves, so nothing
 /// is forwarded to other brokers.
 abstract class TransactionHandler<Q extends ApiMessage, R extends ApiMessage> extends BrokerHandler<Q, R> {
-    /// Shorter than the request timeouts of clients.
+    /// The longest wait for a coordinator. It is shorter than the request timeouts of clients.
     static final long ANSWER_MILLIS_MAX = 10_000;
     /// How long a request waits for the markers of the previous transaction. Then the client retries.
     static final int END_MILLIS_MAX = 1_000;
