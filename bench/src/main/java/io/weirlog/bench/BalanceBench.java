@@ -87,7 +87,7 @@ public final class BalanceBench {
         return Math.max(surplus, deficit);
     }
 
-    /// Sizes are log-normal, between topics and within each. Traffic follows the size, by a retention that differs.
+    /// Sizes are log-normal, between topics and within each. Traffic is the size divided by a topic's random retention.
     private static ClusterLoad cluster(Case one) {
         var random = new Random(1);
         var disks = List.of(new Survey.Disk("/data", 64L << 40, 48L << 40, false, false, false));

@@ -106,7 +106,7 @@ final class Aliases {
             if (!own.containsKey(name) && own.containsKey(name(alias))) {
                 words.set(at, alias + attached);
             } else if (!own.containsKey(name) && subject.contains(name)) {
-                // A value that begins with a dash would become an option, so the parser gets to refuse it.
+                // Leave the option if its value begins with a dash, which alone would be parsed as an option.
                 if (attached.matches("=[^-@].*")) {
                     words.set(at, attached.substring(1));
                 } else if (attached.isEmpty()

@@ -13,7 +13,7 @@ public final class JournalledDisk implements AutoCloseable {
     private static final long COMMAND_SECONDS_MAX = 120;
 
     private final TemporaryDirectory folder;
-    /// A benchmark that is interrupted leaves no mount behind.
+    /// Unmounts the disk if the benchmark is interrupted.
     private final Thread atExit = new Thread(this::unmount);
 
     private JournalledDisk(TemporaryDirectory folder) {

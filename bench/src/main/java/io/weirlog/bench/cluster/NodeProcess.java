@@ -27,7 +27,7 @@ public final class NodeProcess {
         var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().putAll(environment);
         var process = builder.start();
-        // A benchmark that is interrupted leaves no nodes behind.
+        // Kill the node if the benchmark is interrupted.
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         return new NodeProcess(process, output);
     }
@@ -98,7 +98,6 @@ public final class NodeProcess {
         return Path.of("/proc", Long.toString(process.pid()));
     }
 
-    /// Returns the resident set size.
     public long residentBytes() throws IOException {
         for (var line : Files.readAllLines(procFolder().resolve("status"))) {
             if (line.startsWith("VmRSS:")) {
@@ -116,7 +115,7 @@ public final class NodeProcess {
         if (!histogram.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS) || histogram.exitValue() != 0) {
             throw new IOException("jcmd failed: " + lines);
         }
-        // Total <instances> <bytes>
+        // The last line is "Total <instances> <bytes>".
         return Long.parseLong(lines.getLast().replaceAll(".*\\s", ""));
     }
 }

@@ -69,7 +69,7 @@ public abstract class Nodes implements AutoCloseable {
         try (var paths = Files.walk(folder)) {
             return paths.anyMatch(path -> String.valueOf(path.getFileName()).startsWith(topic + "-"));
         } catch (UncheckedIOException e) {
-            return true; // Something was deleted while it looked.
+            return true; // A file was deleted during the scan.
         }
     }
 

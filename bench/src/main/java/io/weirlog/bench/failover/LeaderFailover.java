@@ -85,7 +85,7 @@ final class LeaderFailover {
 
     private double killed(WeirlogNodes nodes, int leader, int heir) throws InterruptedException, IOException {
         try (var client = client(nodes.address(heir))) {
-            client.admin().describeCluster(); // The connection is there.
+            client.admin().describeCluster(); // Connect before the clock starts.
             long begun = System.nanoTime();
             nodes.process(leader).kill();
             await(client, heir, "it leads all", broker -> broker.ledPartitions() == led);

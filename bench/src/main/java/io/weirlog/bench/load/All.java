@@ -24,7 +24,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Measures the figures of the page on performance, and prints those that have a goal beside it.
+/// Measures the figures of `docs/performance.md`, and compares them with their goals where they have any.
 @Command(
         name = "bench/all",
         description = "Measure Weirlog beside Kafka as it is really run, and print which goals are met.")
@@ -32,7 +32,7 @@ public final class All extends Benchmark {
     private static final int NODES = 3;
     private static final int RECORD_BYTES = 1024;
     private static final int SMALL_RECORD_BYTES = 100;
-    /// Small records take longer for the same bytes.
+    /// Runs with small records divide their volume by this number, because they take longer per byte.
     private static final int SMALL_RECORDS_PART = 4;
 
     private static final int RATE = 1_000;
@@ -54,7 +54,7 @@ public final class All extends Benchmark {
     private static final String CONSUME_CPU = "consume 1024 B, CPU s/million, all nodes";
 
     private static final List<String> OWN_CLIENTS = List.of(FSYNC, PAGE_CACHE, KAFKA);
-    /// Kafka is in the middle, so that its turn is next to those that have its guarantee.
+    /// Kafka is in the middle, so that it runs right next to the contenders with the same durability.
     private static final List<String> BOTH_CLIENTS = List.of(FSYNC, PAGE_CACHE, KAFKA, KAFKA_PORT, KAFKA_PORT_FSYNC);
 
     /// The cases run in this order, in which none needs a cluster that an earlier one has stopped.
@@ -183,7 +183,7 @@ public final class All extends Benchmark {
             var cases = new Cases(figures, NODES, MANY_PARTITIONS, "all", Compression.NONE, true);
             contenders.inRounds(
                     "throughput", rounds(), (name, one) -> cases.throughput(name, one, RECORD_BYTES, mebibytes() / 2));
-            // Each of the two rates has one peer.
+            // The high rate is compared with Kafka's defaults, and the low rate with a Kafka that syncs.
             contenders.select(List.of(FSYNC, KAFKA));
             measureLatency(contenders, cases, rounds(), List.of(RATE));
             contenders.select(List.of(FSYNC, KAFKA_SYNC));

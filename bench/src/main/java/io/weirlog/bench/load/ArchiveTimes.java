@@ -19,7 +19,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 record ArchiveTimes(Path folder, String heap, int rounds) {
     private static final String WEIRLOG = "weirlog";
     private static final String TOPIC = "old";
-    /// Two starts of the same JVM differ by about this factor.
+    /// Times within this ratio count as equal, because two starts of the same JVM differ by about as much.
     private static final double EQUAL_RATIO_MAX = 1.1;
     private static final int START_PARTITIONS = 100;
     private static final Polling CLOSELY = new Polling(300, 20);

@@ -125,7 +125,7 @@ final class Backlogs {
 
     /// Returns the node that it has killed.
     private int measureQueue(String queue, Kind kind, int size) throws Exception {
-        // Nodes differ in their roles and their age, so this figure shows what the backlog itself adds.
+        // Measure a baseline, because the nodes' heaps differ with their roles and their age.
         add(
                 kind.label + ": live heap before, MiB",
                 size,

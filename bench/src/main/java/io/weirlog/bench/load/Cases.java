@@ -36,7 +36,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     private static final int WARM_UP_RATE = 4_000;
     private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
     private static final Duration LATENCY_LEAD = Duration.ofSeconds(1);
-    /// Contenders may share a cluster, and clients remember topics by their names.
+    /// Makes topic names unique, because contenders may share a cluster and clients cache topics by name.
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
     private static final Duration DEFAULT_LINGER = Duration.ofMillis(5);

@@ -38,7 +38,6 @@ interface Contender extends AutoCloseable {
         void close();
     }
 
-    /// An open transaction.
     interface Transaction {
         /// Sends a record to a partition that the producer chooses.
         void send(byte[] value);
@@ -87,7 +86,6 @@ interface Contender extends AutoCloseable {
     @Override
     void close();
 
-    /// The value of `min.insync.replicas`.
     static int minInSync(int replicas) {
         return replicas > 2 ? 2 : 1;
     }

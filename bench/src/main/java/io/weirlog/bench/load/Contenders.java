@@ -118,8 +118,8 @@ final class Contenders implements AutoCloseable {
         return Objects.requireNonNull(selected.get(name), name);
     }
 
-    /// Gives each cluster that is still cold the same time, which its contenders share. A warm-up ends with a whole
-    /// cycle and so runs over. Kafka therefore comes last, and gets at least as long as any other cluster.
+    /// Gives each cluster that is still cold the same warm-up time, which its contenders share. A warm-up ends with a
+    /// whole cycle and so runs over. Kafka therefore comes last, and gets at least as long as any other cluster.
     void warmUp(Cases cases, Duration eachNode, boolean transactions) throws Exception {
         var clusters = selected.values().stream()
                 .map(Contender::nodes)

@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 /// Simulates idle Kafka consumers, because thousands of real ones would not fit into one process. Each has a connection
 /// with one pending fetch, which uses the consumer's defaults and returns after `fetch.max.wait.ms`.
 final class IdleFetchers implements AutoCloseable {
-    /// The last version that names topics.
+    /// The last Fetch version that identifies topics by name.
     private static final short VERSION = 12;
 
     private static final int WAIT_MILLIS = 500;

@@ -107,7 +107,7 @@ final class LeaderLoss {
 
                 @Override
                 void failed(Exception failure) {
-                    // A record on its way to a leader that dies may fail with an unknown outcome: no acknowledgement.
+                    // An in-flight record may fail when the leader dies. It then counts as unacknowledged.
                 }
             };
         }

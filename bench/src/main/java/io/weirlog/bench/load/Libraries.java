@@ -58,7 +58,7 @@ public final class Libraries extends Benchmark {
         PYTHON,
         NODE;
 
-        /// Weirlog's library comes first, and the peer of its goal last.
+        /// Returns Weirlog's library first, and the library that its goal is compared with last.
         List<String> libraries() {
             return switch (this) {
                 case PYTHON -> List.of("weirlog-python", "confluent-kafka", "kafka-python");

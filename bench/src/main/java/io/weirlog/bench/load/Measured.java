@@ -44,7 +44,7 @@ record Measured(
         return seconds(clientCpu) / records * 1e6;
     }
 
-    /// Near 100 the client sets the rate, and no broker could raise it.
+    /// Returns the calling thread's CPU use. Near 100 % the client is the bottleneck, whatever the broker does.
     double callerBusyPercent() {
         return 100 * seconds(callerCpu) / seconds(wall);
     }

@@ -24,7 +24,7 @@ final class QueueCases {
     /// Kafka's default for `max.poll.records`.
     static final int FULL_POLL = 500;
 
-    /// Kafka's default. Its brokers send a whole batch for one job, so larger ones would slow it down.
+    /// Kafka's default batch size. Its brokers send a whole batch for one job, so larger batches would slow it down.
     private static final int SMALL_BATCH_BYTES = 16 << 10;
 
     private static final int LARGE_BATCH_BYTES = 128 << 10;
@@ -111,7 +111,7 @@ final class QueueCases {
 
     /// Compares the rate of the workers before and while one more worker holds a job.
     ///
-    /// @param started keeps the start of other contenders out of the first rate
+    /// @param started a barrier for all contenders, so that no start-up disturbs the first measurement
     Rates hold(String name, Contender contender, Shape shape, Duration duration, CyclicBarrier started)
             throws Exception {
         var released = new CompletableFuture<Void>();

@@ -41,7 +41,7 @@ public final class QueueLoad extends Benchmark {
     private static final int LATENCY_RATE = 200;
     private static final int WARM_UP_RATE = 2_000;
     private static final int QUICK_PART = 8;
-    /// The first case also warms up the code that the others share with it.
+    /// Later cases divide their warm-up by this number, because the first case has warmed up the shared code.
     private static final int LATER_WARM_UP_PART = 3;
 
     private enum Case {
@@ -219,7 +219,7 @@ public final class QueueLoad extends Benchmark {
         };
     }
 
-    /// Gives each cluster the same time, which its contenders share.
+    /// Gives each cluster the same warm-up time, which its contenders share.
     private void warmUp(Contenders contenders, List<String> all, Turn turn) throws Exception {
         var each = Duration.ofSeconds(quick ? 0 : warmUpSeconds).dividedBy(warm ? LATER_WARM_UP_PART : 1);
         warm = true;

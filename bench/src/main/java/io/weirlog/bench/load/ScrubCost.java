@@ -36,10 +36,10 @@ public final class ScrubCost extends Benchmark {
     private static final double LEAST = 0.97;
 
     private static final long INTERVAL_MILLIS = 6_000;
-    /// Three seconds at the default rate.
+    /// The scrubber reads this much in three seconds at its default rate.
     private static final int OLD_BYTES = 12 << 20;
     private static final int OLD_SEGMENT_BYTES = 2 << 20;
-    /// The pass has listed its partitions by then, so it does not include the turn's topic.
+    /// After this delay a scrub pass has listed its partitions, so it does not include the measurement's new topic.
     private static final long PASS_BEGUN_MILLIS = 50;
     private static final long PRODUCE_MILLIS = 1_200;
     private static final int STEP_BYTES = 32 << 20;

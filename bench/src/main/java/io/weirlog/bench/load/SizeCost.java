@@ -15,7 +15,7 @@ final class SizeCost {
     private static final int RECORDS = 96 * 1024;
     private static final String CPU = "CPU s/million, client and node";
     private static final String CPU_IN_TURN = "the same, each record to the next partition";
-    /// The producer fills one batch after the other. These are small enough for each partition to get one.
+    /// The producer fills one batch at a time, so batches must be small enough for each partition to get one.
     private static final Writing WRITING = new Writing("all", Compression.NONE, Duration.ofMillis(5), 16 * 1024, true);
 
     private SizeCost() {}

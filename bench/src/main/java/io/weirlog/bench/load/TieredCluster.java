@@ -58,7 +58,7 @@ record TieredCluster(KafkaContender kafka, Contender own) implements AutoCloseab
         settings.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
         settings.put("remote.log.manager.task.interval.ms", "500");
         settings.put("log.retention.check.interval.ms", "1000");
-        // The default would take half of the heap.
+        // The default buffer would take half of the heap.
         settings.put("log.cleaner.dedupe.buffer.size", Integer.toString(2 << 20));
         var nodes = new KafkaNodes(Files.createDirectories(folder), 1, settings, heap);
         nodes.startAll();

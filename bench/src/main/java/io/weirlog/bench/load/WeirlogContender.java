@@ -79,7 +79,6 @@ final class WeirlogContender implements Contender {
         return contender;
     }
 
-    /// Returns the first node's client address.
     String address() {
         return nodes.address(1);
     }

@@ -16,7 +16,6 @@ final class OpeningRuns {
 
     private final int rounds;
 
-    /// The results of one run.
     private record Figures(double seconds, long heapBytesPerLog, long openFiles, long maps) {
         static Figures parse(String line) throws IOException {
             var words = line.split(" ", -1);

@@ -85,7 +85,6 @@ final class Runs {
         return arguments.toArray(new String[0]);
     }
 
-    /// One line of the table.
     String row(Case measured, String ours, String peer) {
         var ourFigure = median(figures, new Key(measured, ours));
         var peerFigure = median(figures, new Key(measured, peer));

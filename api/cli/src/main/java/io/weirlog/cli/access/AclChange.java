@@ -48,7 +48,6 @@ final class AclChange {
         }
     }
 
-    /// Formats the rules as text, one per line.
     static String text(List<AccessRule> rules) {
         return String.join(
                 System.lineSeparator(),

@@ -87,7 +87,7 @@ final class KubernetesSecrets implements AutoCloseable {
         }
     }
 
-    /// The answer's `message` is left out, because it may quote the token.
+    /// Builds the error without the response's `message`, which may quote the token.
     private static CommandFailed failure(HttpResponse<String> answer) {
         return new CommandFailed(("Kubernetes answered " + answer.request().method() + " "
                         + answer.uri().getPath() + " with " + answer.statusCode() + " " + field(answer, "reason"))

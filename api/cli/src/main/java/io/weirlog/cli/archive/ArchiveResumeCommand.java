@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "The former folder stays restorable."
         })
 final class ArchiveResumeCommand extends ClientCommand {
-    /// The broker lists the objects of every archived partition.
+    /// The timeout is long, because the broker lists the objects of every archived partition.
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
     @Option(

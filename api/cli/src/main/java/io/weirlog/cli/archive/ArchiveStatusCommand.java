@@ -29,7 +29,7 @@ final class ArchiveStatusCommand extends ClientCommand {
         try (var client = bootstrap.client()) {
             var archive = client.admin().describeArchive(topic);
             if (topic.isPresent() && archive.getTopicsCount() == 0) {
-                // An unknown topic gets its usual error.
+                // Describe the topic, so that an unknown name fails with the usual error.
                 var name = client.admin().describeTopic(topic.get()).name();
                 throw new CommandFailed("topic " + name + " is not archived: set remote.storage.enable=true");
             }

@@ -177,7 +177,7 @@ final class ArchiveVerifyCommand extends ClientCommand {
         }
     }
 
-    /// The store decides what counts as repaired, because it may be another copy than the brokers use.
+    /// Verifies the lost ranges again, because the given store may be another copy than the brokers have repaired.
     private long countRepaired(BackupVerification after, Map<TopicPartition, List<BackupFinding.Records>> lost)
             throws IOException {
         var repaired = new HashMap<TopicPartition, List<BackupFinding.Records>>();

@@ -20,7 +20,7 @@ public final class PercentilePlot {
     private PercentilePlot() {}
 
     /// @param micros the latencies in microseconds
-    /// @param title told above the plot
+    /// @param title the text above the plot
     public static String svg(Histogram micros, String title) {
         // Omit percentiles for which there are too few records.
         var steps = Math.clamp((int) Math.log10((double) Math.max(1, micros.getTotalCount())), 1, NAMES.length - 1);

@@ -50,7 +50,7 @@ final class BrokerDrainCommand extends ClientCommand {
                 }
                 return ExitCode.OK;
             }
-            // Check first, because a draining broker counts as stopped.
+            // Check before draining whether a stop is safe, because a draining broker counts as stopped.
             var before = client.admin().checkStop(broker);
             client.admin().drainBroker(broker);
             awaitMoved(client.admin(), broker);

@@ -87,7 +87,7 @@ final class ClusterHealthCommand extends ClientCommand {
             var entry = new JsonObject();
             entry.addProperty("kind", problem.kind());
             entry.addProperty("count", problem.count());
-            // The first line says what is wrong, the others more of some of the brokers or partitions.
+            // The first line states the problem. The other lines give details about brokers or partitions.
             var lines = problem.message().lines().map(String::strip).toList();
             entry.addProperty("message", lines.isEmpty() ? "" : lines.getFirst());
             var details = new JsonArray();

@@ -109,7 +109,7 @@ final class ClusterRebalanceCommand extends ClientCommand {
         if (options.dryRun()) {
             return;
         }
-        // A removal must end with its brokers cordoned and empty, or fail.
+        // A removal starts even with an empty plan: it must leave its brokers cordoned and empty, or fail.
         if (plan.isEmpty() && removed.isEmpty()) {
             say("no rebalance was started", "nothing to move");
             return;

@@ -25,7 +25,7 @@ final class DiskListCommand extends ClientCommand {
         var table = new TextTable("BROKER", "DIRECTORY", "STATE", "REPLICAS", "SIZE", "FREE");
         var moves = new StringBuilder();
         for (var disk : disks) {
-            // A directory without an id is unreadable, or belongs to a version that counts nothing.
+            // A directory without an id is unreadable, or its broker is too old to report replicas and sizes.
             boolean counted = !disk.id().isEmpty();
             table.row(
                     disk.broker(),

@@ -54,7 +54,7 @@ public final class RecoveryCommand {
             try (var client = bootstrap.client()) {
                 var brokers = client.recoveries().skipAbsentBrokers();
                 var skipped = new TreeSet<>(brokers.skipped());
-                // A lost broker counts as in service until its session ends.
+                // Retry, because a lost broker counts as in service until its session ends.
                 for (int pauses = 0; !brokers.awaited().isEmpty(); pauses++) {
                     if (pauses == PAUSES_MAX) {
                         throw new CommandFailed(

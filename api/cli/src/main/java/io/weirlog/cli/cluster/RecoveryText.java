@@ -74,7 +74,7 @@ record RecoveryText(RecoveryDescription recovery) {
         return new Step("Repeat the lost changes, above all of retention and access. Then", "weirlog recovery end");
     }
 
-    /// A topic's name needs no quotes, but it can look like an option.
+    /// Builds a command line. Topic names need no quotes, but one that looks like an option must follow `--`.
     private static String command(String start, String names, String options) {
         return names.startsWith("-") ? join(" ", start, options, "--", names) : join(" ", start, names, options);
     }

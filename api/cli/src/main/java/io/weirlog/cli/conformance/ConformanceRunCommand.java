@@ -161,6 +161,6 @@ final class ConformanceRunCommand extends OutputCommand {
         }
 
         @Override
-        public void restore() {} // Nothing of it was stopped.
+        public void restore() {} // No node was stopped.
     }
 }

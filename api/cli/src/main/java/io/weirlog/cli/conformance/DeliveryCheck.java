@@ -98,7 +98,7 @@ final class DeliveryCheck {
         long offset = record.get("offset").getAsLong();
         var next = partitions.get(partition);
         if (next == null && groups.getOrDefault(consumer, "").isEmpty()) {
-            next = Optional.empty(); // Without a group nobody assigns.
+            next = Optional.empty(); // A consumer without a group gets no assignments.
         }
         if (next == null) {
             throw new StepFailed(consumer + " has a record of partition " + partition + ", which is not its own");

@@ -47,7 +47,7 @@ final class Expectation {
                 isNumber(actual) && actual.getAsLong() == number.getAsLong()
                         ? Optional.empty()
                         : differs(path, number.toString(), actual);
-            default -> // Text, a truth value or null; the type is not ours to seal.
+            default -> // This is a string, a boolean or null. JsonElement is not sealed.
                 expected.equals(actual) ? Optional.empty() : differs(path, brief(expected), actual);
         };
     }

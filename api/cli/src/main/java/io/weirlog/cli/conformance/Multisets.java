@@ -24,7 +24,6 @@ final class Multisets {
                         Expectation.brief(entry.getKey()) + (entry.getValue() > 0 ? " is missing" : " came too often"));
     }
 
-    /// Returns the distinct values.
     static JsonArray once(JsonArray values) {
         var once = new LinkedHashSet<JsonElement>();
         values.forEach(once::add);

@@ -77,7 +77,6 @@ final class Records {
         return bytes == null ? JsonNull.INSTANCE : new JsonPrimitive(new String(bytes, ISO_8859_1));
     }
 
-    /// Returns the `value` field of each record.
     static JsonArray values(JsonArray records) {
         return Json.array(records.asList(), record -> record.getAsJsonObject().get("value"));
     }

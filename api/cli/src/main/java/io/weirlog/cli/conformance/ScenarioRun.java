@@ -126,7 +126,7 @@ final class ScenarioRun {
             case "consume_next" -> ledger.took(consumer, answer);
             case "seek" -> ledger.moved(consumer);
             case "close" -> ledger.closed(consumer);
-            default -> {} // Others give nothing to consumers.
+            default -> {} // Other commands deliver no records.
         }
     }
 
@@ -200,7 +200,7 @@ final class ScenarioRun {
             commit.addProperty("consumer", consumer);
             var committed = driver.ask("commit", commit, commandDeadline);
             if (order != Step.Order.REPEATS) {
-                succeeded("commit", committed); // Otherwise they may come again, and so the commit may fail.
+                succeeded("commit", committed); // With REPEATS a commit may fail, since redelivery is allowed.
             }
         }
     }

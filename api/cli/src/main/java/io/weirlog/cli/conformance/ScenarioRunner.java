@@ -141,7 +141,7 @@ public final class ScenarioRunner {
                     breaks = BREAKS_MAX;
                     throw new DriverBroken("does not implement reset, which is required");
                 } catch (DriverBroken e) {
-                    breaks = BREAKS_MAX; // It would be the same with every scenario.
+                    breaks = BREAKS_MAX; // Give up, because the reset would fail in every scenario.
                     throw new DriverBroken("the driver " + e.getMessage());
                 }
             }

@@ -33,7 +33,7 @@ final class Template {
                 variables.apply(primitive.getAsString().substring(1));
             case JsonArray array -> Json.array(array.asList(), this::expand);
             case JsonObject object -> expandObject(object);
-            default -> element; // A number, a truth value, null or plain text; the type is not ours to seal.
+            default -> element; // This is a number, a boolean, null or plain text. JsonElement is not sealed.
         };
     }
 
@@ -79,7 +79,7 @@ final class Template {
                 object.entrySet().forEach(entry -> numbered.add(entry.getKey(), number(entry.getValue(), number)));
                 yield numbered;
             }
-            default -> pattern; // The type is not ours to seal.
+            default -> pattern; // JsonElement is not sealed.
         };
     }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.ExitCode;
         })
 final class GroupListCommand extends ClientCommand {
     private static final int CALLS_MAX = 16;
-    /// A hanging leader delays the answer for each group that reads from it.
+    /// Bounds the wait for lags, because a hanging leader delays the answer for each group that reads from it.
     private static final long LAGS_SECONDS_MAX = 10;
 
     /// Keeps only sums, because the partitions of all groups may not fit into the heap.

@@ -51,7 +51,7 @@ final class CopiedRecords implements AutoCloseable {
         return Optional.ofNullable(records.poll());
     }
 
-    /// Offsets without records at the end do not always move the position.
+    /// Also checks `caughtUp`, because trailing offsets without records may not move the consumer's position.
     private boolean isAtEnd() {
         return consumer.position(partition).orElse(0) >= end || consumer.caughtUp(partition);
     }

@@ -65,7 +65,7 @@ final class GroupMigration {
             leaveOut(group);
             return;
         }
-        // The offsets of a group with members are newer than the ranges, and will change again.
+        // Drop the notes about an active group: its offsets are newer than the known ranges, and will change again.
         var positions = GroupPositions.of(group, topics, group.active() ? (_, _) -> {} : notes);
         if (group.active()) {
             note(group, "group " + group.name() + " has members in Kafka: stop them before --finish");

@@ -4,9 +4,6 @@ import java.util.List;
 import java.util.Optional;
 
 /// The result of a migration, with topics and groups sorted by name.
-///
-/// @param topics in the order of their names
-/// @param groups the same
 public record MigrationResult(List<Topic> topics, List<Group> groups) {
     public MigrationResult {
         topics = List.copyOf(topics);

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Copies the records of a partition that Weirlog does not have yet, at the same offsets.
 final class PartitionCopy {
-    /// Each gap of up to 2³¹ offsets takes a segment, which is deleted once the log start offset passes it.
+    /// The gap batches to write before the log start offset is advanced. Each spans up to 2³¹ offsets and takes a
+    /// segment until then.
     private static final int GAPS_AT_ONCE = 32;
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);

@@ -45,7 +45,7 @@ final class AuditLogAppender extends RollingFileAppender<ILoggingEvent> implemen
         var event = new LoggingEvent();
         event.setLoggerContext((LoggerContext) getContext());
         event.setMessage(line);
-        // Logback drops the line with which it opens the file again.
+        // An earlier failure counts too, because logback drops the line that makes it reopen the file.
         var before = failure;
         super.append(event);
         before.or(() -> failure).ifPresent(why -> report(why.toString(), line));

@@ -93,7 +93,7 @@ public final class DevCommand extends NodeCommand {
             defaults.putAll(FOR_ARCHIVE);
         }
         if (anyPort) {
-            defaults.put(ConfigKeys.HTTP_PORT.name(), "0"); // Who takes any port has no use for a fixed one either.
+            defaults.put(ConfigKeys.HTTP_PORT.name(), "0"); // If the client port is any free one, so is the HTTP port.
         }
         var result = options.load(defaults, List.copyOf(flags));
         if (result instanceof ConfigResult.Valid(var config, var _) && !isForThisMachineOnly(config)) {
@@ -114,7 +114,7 @@ public final class DevCommand extends NodeCommand {
         };
     }
 
-    /// The data directory can come from any source of the configuration. The caller reports an invalid one.
+    /// Loads the configuration to find the data directory. The caller reports an invalid configuration.
     private String defaultArchive(Map<String, String> defaults, List<Flag> flags) {
         var provisional = new ArrayList<>(flags);
         provisional.add(archiveFlag(DevFolders.ARCHIVE));

@@ -56,7 +56,6 @@ abstract class NodeCommand extends BaseCommand {
         return ExitCode.USAGE;
     }
 
-    /// Runs nodes in this process.
     int serve(List<NodeConfig> started) throws NodeStartException, CommandFailed {
         var first = started.getFirst();
         var configs = started.stream().map(LiveConfig::new).toList();

@@ -108,7 +108,7 @@ final class Quickstart {
         var input = plan.input();
         var tally = new SendTally();
         long begun = System.nanoTime();
-        try (var producer = client.producer(); // Its close waits for what is on its way.
+        try (var producer = client.producer(); // Closing it waits for in-flight records.
                 var progress = Progress.ofBytes(streams, "write", input.sizeBytes())) {
             input.forEach((line, bytes, bytesSoFar) -> {
                 var record = ProducerRecord.of(plan.topic(), ReadBackCheck.keyOf(line), bytes);

@@ -17,7 +17,7 @@ final class QuickstartInput {
     /// The number of consecutive lines that go to the same partition.
     static final int LINES_PER_BLOCK = 500;
 
-    /// Leaves room for the rest of a batch within a topic's `max.message.bytes` of a quickstart.
+    /// This limit leaves room for a batch's overhead within the `max.message.bytes` of the quickstart's topic.
     static final int LINE_BYTES_MAX = 7 * 1024 * 1024;
 
     private final Path file;
@@ -28,7 +28,6 @@ final class QuickstartInput {
         this.file = file;
     }
 
-    /// Reads the lines directly from a file.
     static QuickstartInput ofFile(Path file) {
         return new QuickstartInput(file);
     }

@@ -74,7 +74,7 @@ final class Training {
         Files.writeString(folder.resolve("node.key"), node.keyPem());
     }
 
-    /// Node 1 has no TLS towards the others; the user's variables and files do not apply.
+    /// Node 1 connects to the others without TLS. The user's environment variables and config files do not apply.
     private NodeConfig config(DevCluster cluster, int id) {
         var ports = cluster.ports().get(id - 1);
         var sources = ConfigSources.NONE

@@ -25,7 +25,7 @@ final class JobProcess implements AutoCloseable {
     private static final int ERROR_TAIL_CHARACTERS = 1_024;
     private static final long TERMINATE_SECONDS_MAX = 2;
 
-    /// A process that the command has left behind may keep its pipes open.
+    /// Bounds the wait for output, because a child that the command has left behind may keep its pipes open.
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(1);
 
     private final Process process;

@@ -125,7 +125,7 @@ final class QueuePutCommand extends NamedQueueCommand {
             flush();
         }
 
-        /// Jobs from a slow pipe must not wait for the next line.
+        /// Flushes the batch whenever the input is idle, so that jobs from a slow pipe do not wait for the next line.
         private InputStream flushingWhenIdle(InputStream input) {
             return new FilterInputStream(input) {
                 @Override
@@ -155,7 +155,7 @@ final class QueuePutCommand extends NamedQueueCommand {
                 due.ifPresentOrElse(time -> queues.put(batch, time), () -> queues.put(batch, delay.orElseThrow()));
                 confirmed += batch.size();
             } else {
-                // A producer writes each job once without a transaction, whose marker would take an offset.
+                // An idempotent producer needs no transaction to write each job once, so no marker takes an offset.
                 for (var sent : batch.stream().map(producer::send).toList()) {
                     sent.join();
                     confirmed++;

@@ -93,7 +93,7 @@ final class QueueWorkCommand extends BaseCommand {
                 .maxHold(jobTimeout.plus(HOLD_MARGIN))
                 .build();
         try (var client = bootstrap.client()) {
-            // A worker would wait for a wrong address for ever.
+            // Fail early on a wrong address, which a worker would retry forever.
             var _ = client.queues().describe(name);
             var started = new CompletableFuture<Worker>();
             var processes = new JobProcesses(

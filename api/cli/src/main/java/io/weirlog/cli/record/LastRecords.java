@@ -68,7 +68,7 @@ final class LastRecords {
 
     /// Returns the offset in each partition from which it has `count` records, or all that it has.
     ///
-    /// @param options of a consumer that sees the records to be counted, without partitions
+    /// @param options supplies the counting consumer's options, without partitions
     static Map<PartitionRef, Long> starts(
             WeirlogClient client, Supplier<ConsumerOptions.Builder> options, List<PartitionRef> partitions, long count)
             throws CommandFailed {

@@ -56,7 +56,7 @@ final class LineSender {
             producer.close();
             throw new CommandFailed(ErrorLines.describe(mistake) + "; earlier lines: " + tally.sums());
         }
-        producer.close(); // Waits for what is on its way.
+        producer.close(); // This waits for in-flight records.
         return lines.bytes();
     }
 

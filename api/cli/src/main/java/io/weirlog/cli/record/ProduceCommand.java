@@ -80,7 +80,7 @@ public final class ProduceCommand extends ClientCommand {
                 if (!ending) {
                     throw closed;
                 }
-                return ExitCode.SOFTWARE; // The other thread says what there is to say.
+                return ExitCode.SOFTWARE; // The shutdown hook prints the totals.
             }
         }
         summarize(tally, bytes, Duration.ofNanos(System.nanoTime() - begun));

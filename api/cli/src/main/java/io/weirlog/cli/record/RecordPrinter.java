@@ -25,7 +25,6 @@ public final class RecordPrinter {
     private final boolean shown;
     private boolean begun;
 
-    /// The printable fields of a record.
     enum Field {
         TOPIC,
         PARTITION,

@@ -69,8 +69,8 @@ public final class LoginOption {
 
     private static void addTokenFile(WeirlogClient.Builder client, Path file) {
         client.token(read(file));
-        if (Files.isRegularFile(file)) { // A pipe gives it once.
-            client.token(() -> read(file)); // Who renews tokens renews the file.
+        if (Files.isRegularFile(file)) { // A pipe can be read only once.
+            client.token(() -> read(file)); // Read the file again, since the token may be renewed.
         }
     }
 

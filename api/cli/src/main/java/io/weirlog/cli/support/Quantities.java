@@ -14,7 +14,6 @@ public final class Quantities {
         return count(count, thing, thing + "s");
     }
 
-    /// Formats a count of a noun with an irregular plural.
     public static String count(long count, String thing, String things) {
         return number(count) + " " + (count == 1 ? thing : things);
     }

@@ -52,7 +52,7 @@ public final class TemporaryDirectory implements AutoCloseable {
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
                 if (failure instanceof NoSuchFileException) {
-                    return FileVisitResult.CONTINUE; // Somebody else was quicker.
+                    return FileVisitResult.CONTINUE; // The file was deleted concurrently.
                 }
                 throw failure;
             }

@@ -66,7 +66,7 @@ final class TransactionDeleteCommand extends ClientCommand {
                 deleted.add(one);
             } catch (WeirlogException e) {
                 if (e.reason() == ErrorReason.ERROR_REASON_UNKNOWN_TRANSACTIONAL_ID) {
-                    continue; // It has expired since the listing.
+                    continue; // The id has expired since the listing.
                 }
                 problems.add(e);
                 if (e.reason() != ErrorReason.ERROR_REASON_TRANSACTION_IN_PROGRESS) {

@@ -24,7 +24,7 @@ public final class Backlog {
     /// The maximum reads to find the first record. The limit is high, because that record decides whether there is lag.
     private static final int SEARCH_READS_MAX = 256;
     private static final int COUNT_READS_MAX = 16;
-    /// A longer backlog is not counted after its first record: a few markers make no difference there.
+    /// A longer backlog is estimated from its offsets after the first record, because a few markers hardly change it.
     private static final int COUNTED_OFFSETS_MAX = 1_000;
     private static final int UNPACKED_BYTES_MAX = 2 << 20;
 
@@ -90,7 +90,7 @@ public final class Backlog {
     }
 
     private void count(LogSlice slice, AbortedBatches aborted) throws IOException {
-        // A longer slice is a single batch.
+        // A slice above READ_BYTES holds a single batch, so only its header is needed.
         var bytes = ByteBuffer.allocate(slice.length() > READ_BYTES ? BatchFormat.HEADER_BYTES : slice.length());
         slice.copyTo(0, bytes);
         for (long at = 0; at + BatchFormat.HEADER_BYTES <= bytes.capacity(); ) {

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class BatchAppends {
     private static final Logger LOG = LoggerFactory.getLogger(BatchAppends.class);
 
-    /// Covers the longest names and reason, and the frame of a codec.
+    /// The allowance for a dead letter's headers: the longest names and reason, plus a compression codec's framing.
     private static final int LETTER_HEADER_BYTES_MAX = 2560;
 
     private final MetadataFeed metadata;
@@ -115,7 +115,7 @@ public final class BatchAppends {
         }
     }
 
-    /// The refusal of a batch whose producer id has another owner. A batch without a header is refused later.
+    /// Returns an error if the batch's producer id has another owner. A batch without a header is refused later.
     public Optional<Problem> foreignProducer(
             Optional<ClientIdentity> peer, ReceivedPayload batch, boolean inTransaction) {
         return authorizer.isOn() && batch.length() >= BatchFormat.HEADER_BYTES
@@ -159,7 +159,7 @@ public final class BatchAppends {
     public sealed interface Admission {
         record Admitted(CheckedBatch batch) implements Admission {}
 
-        /// The batch is closed.
+        /// The batch was refused, and its buffer has been released.
         record Refused(AppendRefusal refusal) implements Admission {}
     }
 
@@ -264,7 +264,7 @@ public final class BatchAppends {
                         }),
                         TransactionGate.of(append, transactions, exclusiveTransactions),
                         append.startsAnywhere(),
-                        // Only the partition can recognise a repeated batch, which needs no room.
+                        // The partition applies the quota: only it can recognise a duplicate, which needs no space.
                         quotas.refusal(batch)));
     }
 

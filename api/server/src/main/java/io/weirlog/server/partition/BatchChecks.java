@@ -106,7 +106,7 @@ final class BatchChecks {
         try {
             return Optional.of(BatchValidator.validate(batch, limits, bounds));
         } catch (OutOfMemoryError e) {
-            return Optional.empty(); // A small heap may have no place for it at the moment.
+            return Optional.empty(); // A small heap may have no room for the decompressed batch right now.
         }
     }
 }

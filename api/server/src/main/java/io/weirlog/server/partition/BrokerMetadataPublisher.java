@@ -48,7 +48,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
     private Map<BrokerId, Set<TopicPartition>> barred = Map.of();
 
     private MetadataImage assigned = MetadataImage.EMPTY;
-    /// The metadata index up to which partitions were handed on; −1 before the first snapshot. Guarded by `lock`.
+    /// The metadata index up to which partitions have got their roles; −1 before the first snapshot. Guarded by `lock`.
     private long appliedIndex = NOTHING_YET;
 
     public BrokerMetadataPublisher(BrokerId self, ReplicaManager partitions, TopicSettings settings) {
@@ -66,7 +66,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
             former.atStart(image);
             strayChecked = true;
         }
-        // The mark vouches for all logs of its directory, so the unexpected ones must be aside by now.
+        // A directory's stored history position vouches for all its logs, so stray logs must be set aside first.
         remember(image, true);
         former.afterSnapshot(image);
         image.topics().forEach(topic -> assign(image, topic));
@@ -129,7 +129,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         image.position().ifPresent(position -> partitions.disks().marks().advance(position.text(), isUrgent));
     }
 
-    /// Busy brokers cause these events all the time, and each would cost a sync on every disk of the cluster.
+    /// Returns false for the events that busy brokers cause all the time, since each would cost a sync on every disk.
     private static boolean isUrgent(MetadataEvent event) {
         return !(event instanceof MetadataEvent.GenerationsChanged
                 || event instanceof MetadataEvent.DirectoriesAssigned
@@ -214,7 +214,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
         return new PartitionAssignment(
                 id,
                 topic.name(),
-                // A log of another history stays as it is until it has been compared.
+                // A log from another metadata history gets no leader, so it stays unchanged until it is compared.
                 partition.leader().filter(_ -> !partition.review().foreign().contains(self)),
                 new PartitionMetadata(
                         partition.leaderEpoch(),
@@ -233,7 +233,7 @@ public final class BrokerMetadataPublisher implements MetadataListener {
                 image.isRecovering() || partition.review().isPending()
                         ? settings.held(topic, image.pausesWrites())
                         : topicSettings.logConfig(),
-                // The archive of a compacted topic is only a backup.
+                // A compacted topic gets no archive head, because its archive is only a backup.
                 topicSettings.logConfig().localRetention().isPresent()
                         ? topic.archiveHead(id.partition())
                         : Optional.empty());

@@ -41,7 +41,7 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
     }
 
     /// @param executor continues after a read that did not complete at once
-    /// @param waitMillis 0 or less: the first read is answered
+    /// @param waitMillis the longest wait; with 0 or less, the first read is answered
     protected DelayedFetch(ScheduledExecutorService timers, Executor executor, long waitMillis) {
         this.timers = timers;
         this.executor = executor;
@@ -54,7 +54,7 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
 
     protected abstract boolean isEnough(List<T> found);
 
-    /// Runs `wake` once the partition has more than was found.
+    /// Runs `wake` once the partition has records beyond those in `found`.
     protected abstract ReplicaManager.Watch watch(T found, Runnable wake);
 
     /// Returns the executor that reads again after a wait.
@@ -71,7 +71,7 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
         var isLast = last;
         var reading = read();
         Consumer<List<T>> next = found -> decide(found, isLast);
-        // A proof of leadership comes on the thread of the partition's owner, which must not encode answers.
+        // A leadership check completes on the partition's owner thread, which must not encode responses.
         var decided = reading.isDone() ? reading.thenAccept(next) : reading.thenAcceptAsync(next, executor);
         var _ = decided.exceptionally(failure -> {
             var _ = reading.thenAccept(found -> found.forEach(Result::close));
@@ -117,7 +117,7 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
         var next = new CompletableFuture<Void>();
         wake = next;
         if (last || over) {
-            next.complete(null); // The thread that ended the wait may have found the one before.
+            next.complete(null); // A concurrent expire() or end() may have completed the previous future instead.
         }
         if (timer == null) {
             timer = timers.schedule(this::expire, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);

@@ -151,8 +151,8 @@ public final class DiskReserve implements DiskSpace, AutoCloseable {
         return directories.stream().anyMatch(directory -> directory.full && directory.holds(path));
     }
 
-    /// The data directories that have no room for appends, and since when; no time for those that had none already
-    /// when this broker started.
+    /// Returns the data directories that have no room for appends, each with the time at which it became full. The time
+    /// is empty if the directory was already full when this broker started.
     public Map<Path, Optional<Instant>> fullFolders() {
         var full = new LinkedHashMap<Path, Optional<Instant>>();
         directories.stream()

@@ -34,8 +34,8 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
         partitions.disks().keepWatermarksOf(hosted);
     }
 
-    /// Whether the log has followed this history since its last recovery. That recovery has raised all
-    /// epochs, so they prove nothing about a log that has missed it.
+    /// Returns whether the log has followed the current metadata history since the last recovery. A recovery raises all
+    /// leader epochs, so epochs prove nothing about a log that has missed it.
     private boolean hasFollowed(MetadataImage image, StoredLogs.Log log) {
         var marks = partitions.disks().marksOf(log);
         return !marks.isEmpty()
@@ -47,8 +47,8 @@ record FormerLogs(BrokerId self, ReplicaManager partitions, TopicSettings settin
                                 .equals(Optional.of(History.Relation.CONTAINED)));
     }
 
-    /// A removal begins a leader epoch. If all elections since the log's last epoch were clean, the leader has every
-    /// acknowledged record of the log.
+    /// Returns whether a reassignment has safely removed this replica. A removal raises the leader epoch. If all
+    /// elections since the log's last epoch were clean, the leader has every acknowledged record of the log.
     private boolean isRemoved(MetadataImage image, StoredLogs.Log log) {
         var last = log.lastEpoch().orElse(new LeaderEpoch(0));
         return image.partition(log.id())

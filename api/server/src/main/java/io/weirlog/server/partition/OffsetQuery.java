@@ -10,10 +10,10 @@ public sealed interface OffsetQuery {
     /// The first offset on the leader's own disk.
     record EarliestLocal() implements OffsetQuery {}
 
-    /// The last in the archive (KIP-1005); [OffsetResult.TooLate] if that has no records.
+    /// The last offset in the archive (KIP-1005); [OffsetResult.TooLate] if the archive has no records.
     record LatestArchived() implements OffsetQuery {}
 
-    /// The first that is not in the archive yet (KIP-1023); [OffsetResult.TooLate] if the topic has no archive.
+    /// The first offset that is not archived yet (KIP-1023); [OffsetResult.TooLate] if the topic has no archive.
     record EarliestPendingUpload() implements OffsetQuery {}
 
     /// The offset after the last readable record.

@@ -16,7 +16,7 @@ public sealed interface OffsetResult {
         }
     }
 
-    /// No record is as late as the time, or there is none with a time.
+    /// No record has a timestamp at or after the requested time.
     ///
     /// @param end one past the last record that was looked at
     record TooLate(Offset end, LeaderEpoch epoch) implements OffsetResult {}

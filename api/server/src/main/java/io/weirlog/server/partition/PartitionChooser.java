@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PartitionChooser {
     private final AtomicInteger turn = new AtomicInteger();
 
-    /// Which records of the request go to which partition: indexes in ascending order, by partition.
+    /// Returns, for each partition, the ascending indexes of the request's records that go to it.
     public SortedMap<Integer, List<Integer>> choose(RecordList records, int partitionCount) {
         var keyless = Math.floorMod(turn.getAndIncrement(), partitionCount);
         SortedMap<Integer, List<Integer>> indexes = new TreeMap<>();

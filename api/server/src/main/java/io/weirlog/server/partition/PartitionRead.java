@@ -9,7 +9,7 @@ import java.util.Optional;
 /// @param from the client's offset, not yet validated; it is refused if out of range
 /// @param lastEpoch the leader epoch of the record before `from`, as the reader knows it (KIP-320); empty: a truncation
 ///     is not noticed
-/// @param maxBytes a first batch that is larger comes whole
+/// @param maxBytes the size limit; a larger first batch is still returned whole
 /// @param fromFollower whether an in-sync follower may serve the read (KIP-392)
 /// @param exactEpoch whether a leader that lacks `lastEpoch` reports a truncation even if its preceding epoch reaches
 ///     `from`. The reader must then locate the divergence in its own epochs (Q3). A consumer's epoch is not exact:

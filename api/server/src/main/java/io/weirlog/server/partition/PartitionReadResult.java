@@ -12,12 +12,12 @@ import java.util.Optional;
 public sealed interface PartitionReadResult {
     /// @param slice whole batches, possibly none; the first may begin before the offset that was asked for. The
     ///     receiver closes it
-    /// @param highWatermark the one that bounded the read: a reader who has everything waits until it rises
+    /// @param highWatermark the limit of the read; a reader that has caught up waits until it rises
     ///     ([io.weirlog.replication.ReplicaManager#watch])
     /// @param toldWatermark the high watermark to report to clients. A new leader's own lags briefly, and clients
     ///     must not see it go back (KIP-207)
     /// @param lastStableOffset all transactions before it have ended; never after `highWatermark`
-    /// @param leaderEpoch the partition's, as this broker knows it
+    /// @param leaderEpoch the partition's leader epoch, as this broker knows it
     /// @param aborted for readers of committed records: the aborted transactions that have something in the slice
     /// @param download present if the slice is empty because the archive's cache lacks the records. The reader
     ///     waits for it instead of the watermark, and reads again

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class PartitionReads {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReads.class);
     private static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
-    /// A broker that forwards a lookup waits a second longer.
+    /// The longest wait for a lookup's download. A broker that forwards the lookup waits a second longer.
     private static final long ARCHIVE_LOOKUP_MILLIS_MAX = 4_000;
     /// A lookup usually needs one download. The end of an epoch in a formerly compacted log also needs a footer and a
     /// block.
@@ -54,7 +54,7 @@ public final class PartitionReads {
 
     /// Reads whole batches.
     ///
-    /// @return complete if there is data; a refusal may take a moment, and comes on any thread
+    /// @return a completed future if there is data; a refusal may complete later, on any thread
     public CompletableFuture<PartitionReadResult> read(PartitionRead read) {
         return sure(read.id(), readNow(read), new PartitionReadResult.Refused(new ReadRefusal.NotLeader()));
     }
@@ -136,7 +136,7 @@ public final class PartitionReads {
         };
     }
 
-    /// Whether all other replicas have answered a repair of this broker's replica, and none has some of its records.
+    /// Returns whether a repair has heard from all other replicas, and some damaged records exist on none of them.
     public boolean hasLostRecords(TopicPartition id) {
         var damage = partitions.repairs().damage(id);
         return !damage.lost().isEmpty() && damage.unanswered().isEmpty();
@@ -178,7 +178,7 @@ public final class PartitionReads {
         return new TieredLog(id, epoch, log, partitions.archiveCache());
     }
 
-    /// Refuses a lookup that needs a download. A later one gets that download's result.
+    /// Looks up an offset without waiting. It refuses a lookup that needs a download; a retry gets the result.
     public ProvisionalResult<OffsetResult> listNow(TopicPartition id, OffsetQuery query, IsolationLevel isolation) {
         try {
             return listCached(id, query, isolation);

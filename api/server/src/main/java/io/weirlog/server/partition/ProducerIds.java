@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class ProducerIds {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
     private static final int WAITERS_MAX = 10_000;
-    /// The next block is asked for when fewer are left.
+    /// The next block is requested when fewer ids than this are left.
     private static final int IDS_LOW = 250;
 
     private final BrokerId self;
@@ -86,8 +86,8 @@ public final class ProducerIds {
         return owned ? next().thenApply(ProducerOwners::ofTransactions) : next();
     }
 
-    /// An id without an owner. Fails with [NoneLeftException] if the metadata give no more within their deadline, or
-    /// too many wait.
+    /// Allocates an id without an owner. Fails with [NoneLeftException] if the controller grants no new block in time,
+    /// or if too many callers are waiting.
     public CompletableFuture<Long> next() {
         var result = new CompletableFuture<Long>();
         var asks = false;
@@ -99,7 +99,7 @@ public final class ProducerIds {
                                 : waiters.size() + " producers wait already"));
                 return result;
             }
-            // A lost history may have given out the same block before the recovery (M5).
+            // Drop blocks from before a recovery: the lost metadata may have allocated the same ids (M5).
             blocks.removeIf(block -> block.index() < skippedIndexes.getAsLong());
             waiters.add(result);
             asks = !asking && left() < IDS_LOW + waiters.size();

@@ -12,7 +12,7 @@ public sealed interface ReadRefusal {
     /// say who leads.
     record NotLeader() implements ReadRefusal {}
 
-    /// This broker opens the partition's log, or has begun to lead and does not know its end yet: ready in a moment.
+    /// This broker is still opening the log, or has just become the leader and does not know the high watermark yet.
     record Loading() implements ReadRefusal {}
 
     /// The log has the offsets from `start` up to, not including, `end`; a reader may also begin at `end`.
@@ -25,7 +25,7 @@ public sealed interface ReadRefusal {
 
     /// The reader names a leader epoch that the partition has not had yet.
     ///
-    /// @param current the latest
+    /// @param current the partition's current leader epoch
     record UnknownEpoch(LeaderEpoch current) implements ReadRefusal {}
 
     /// The log's files could not be read.
@@ -34,9 +34,9 @@ public sealed interface ReadRefusal {
     /// A bound of the broker is reached: `limit` names it.
     record Overloaded(String limit) implements Unreadable {}
 
-    /// The log holds something other than what was written; the broker's log says where.
+    /// The partition's data are corrupt. The broker logs the position.
     record Corrupt() implements Unreadable {}
 
-    /// The log cannot be read; the broker's log says why.
+    /// The partition's data cannot be read. The broker logs the cause.
     record StorageFailed(String message) implements Unreadable {}
 }

@@ -61,7 +61,7 @@ public final class RecordCodec {
 
     /// Records that were decoded.
     ///
-    /// @param whole whether the batches have no more of them
+    /// @param whole whether these are all the remaining records of the batches
     public record Decoded(List<ConsumedRecord> records, boolean whole) {}
 
     /// Limits how many records and bytes one response takes from the batches.

@@ -60,7 +60,8 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
         }
     }
 
-    /// An uncleanly elected replica counts as in sync before it has discarded a log that contradicts the archive (A6).
+    /// Returns whether the follower can serve this offset. Being in sync is not enough: an uncleanly elected replica
+    /// counts as in sync before it has discarded a log that contradicts the archive (A6).
     static boolean covers(PartitionView.Following view, long from) {
         return from >= view.log().tier().start().value()
                 && from <= view.highWatermark().value()

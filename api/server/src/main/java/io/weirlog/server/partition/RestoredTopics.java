@@ -102,7 +102,7 @@ public final class RestoredTopics {
         return line;
     }
 
-    /// A copy from a checkpoint of this cluster gets an archive of its own, so it takes over none.
+    /// Returns whether the topic took over an ancestor's archive. A copy from this cluster's checkpoint never does.
     private static boolean hasArchiveOf(TopicImage topic, List<TopicId> ancestors) {
         var archive = topic.archive().id();
         return !archive.equals(topic.id())

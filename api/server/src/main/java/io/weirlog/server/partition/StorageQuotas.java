@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// The quotas on stored bytes that have no room, as this broker knows them. Thread-safe. While there is none, an
-/// append pays for reading one field.
+/// Tracks the exhausted quotas on stored bytes, as this broker knows them. Thread-safe. While no quota is exhausted,
+/// the check of an append costs one field read.
 public final class StorageQuotas {
     private static final int LETTER_FACTOR = 2;
 
@@ -41,12 +41,12 @@ public final class StorageQuotas {
         return new TransactionalId(transactionalId).isWriter();
     }
 
-    /// Empty if the topic has room.
+    /// Returns the quota error for an append to the topic, or empty if its quotas have room.
     public Optional<Problem> problem(String topic) {
         return problem(topic, _ -> true);
     }
 
-    /// Empty if the topic has room for dead letters, which may fill a quota twice.
+    /// Returns the quota error for a dead letter, if any. Dead letters may use up to twice the quota.
     ///
     /// @param trimmed the job's topic, if it frees no room until the job is copied. A quota that covers it may have
     ///     been far exceeded from the start, so letters may then double that first use.

@@ -27,13 +27,13 @@ import java.util.OptionalLong;
 /// Each call asks the log first, then reads the log's start, and then the head. In this order the head covers all
 /// records that retention has taken from the log meanwhile (A2).
 ///
-/// @param epoch the partition's current one
+/// @param epoch the partition's current leader epoch
 record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optional<ArchiveCache> cache) {
     /// Each gap takes an entry in the cache, and a read starts over after a miss. So a read could never pass more gaps
     /// than the cache holds.
     private static final int GAPS_PER_READ_MAX = 16;
 
-    /// The archive stays readable for its readers if the log has lost the records after it (A7).
+    /// Returns the first readable offset. The archive counts even if the local log has lost the records after it (A7).
     Offset readableStart() {
         var localStart = local.logStartOffset();
         var head = local.tier().head();
@@ -56,7 +56,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
                 found = readLocal(from, maxBytes, watermark, isolation);
                 head = found.result() instanceof ReadResult.OutOfRange ? headAt(from) : Optional.empty();
             } catch (DamagedLogException damage) {
-                // The repair may wait for other offsets of the segment, which the archive lacks.
+                // Read the archived copy, because the repair may be waiting for other offsets that the archive lacks.
                 head = Optional.of(headWithCopy(from).orElseThrow(() -> damage));
                 found = nothingAt(from, local.lastStableOffset(watermark));
             }
@@ -134,7 +134,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
         if (head.isEmpty()) {
             return known;
         }
-        // A reader at the end of an idle partition must not depend on the store.
+        // Prefer the head's epoch, so that a reader at the end of an idle partition does not depend on the store.
         var last = head.get().lastEpoch().filter(archived -> !archived.isAfter(asked));
         return last.isPresent()
                 ? new EpochEnd(last.get(), localStart)
@@ -153,8 +153,8 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
                         : cache.flatMap(open -> open.of(id, epoch, head).cachedEpochAt(offset)));
     }
 
-    /// Returns the epoch that wrote a record, or the current one at the log's end. Tools commit it with the offset,
-    /// and consumers compare it with those of later records. So an uncached one is empty, and never too high.
+    /// Returns a record's leader epoch, or the current epoch at the log end. Returns empty if an archived epoch is not
+    /// cached. A guess could be too high: tools commit it, and consumers compare it with later records' epochs.
     Optional<LeaderEpoch> listedEpochAt(Offset offset) {
         var known = epochAt(offset);
         return known.isPresent() || headAt(offset).isPresent() ? known : Optional.of(epoch);
@@ -220,7 +220,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
                         head.start().isBefore(localStart) && head.contents().isPresent());
     }
 
-    /// A reader that was told that its offset is out of range would skip records that the store has (A7).
+    /// Fails while a newer head is awaited, because "out of range" would make readers skip archived records (A7).
     private void requireNewestHead() throws ArchiveReadException {
         if (local.tier().awaitsNewerHead()) {
             throw new ArchiveReadException(LogTier.NEWER_HEAD_AWAITED, null);

@@ -40,12 +40,12 @@ public final class TopicLookup {
 
     private final MetadataFeed feed;
     private final BrokerId self;
-    /// Empty for requests that other brokers forward.
+    /// Waits for unknown names to reach this broker's metadata. It is empty for requests that other brokers forward.
     private final Optional<MetadataWait> metadataWait;
 
     /// A topic, or a partition of one, as a request names it.
     ///
-    /// @param topicId empty if any will do
+    /// @param topicId the id that the topic must have, or empty for any id
     public record Named(String topic, ByteString topicId, OptionalInt partition) {}
 
     /// The result of a lookup: the topic, or an error.

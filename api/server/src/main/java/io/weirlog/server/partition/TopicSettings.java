@@ -35,7 +35,7 @@ public final class TopicSettings {
 
     public Settings of(TopicImage topic) {
         var parsed = byTopic.get(topic.id());
-        // Cheap: an image keeps the very same map until the configs change.
+        // The comparison is cheap, because images share one map instance until the configs change.
         if (parsed == null || !parsed.configs.equals(topic.configs())) {
             parsed = new Parsed(topic.configs(), parse(topic));
             byTopic.put(topic.id(), parsed);

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 public final class MetadataPropagation {
     /// A broker that has died delays each change by this much, until it is fenced.
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
-    /// For a topic that does not exist, brokers of all versions wait for the index alone.
+    /// The id of no topic. It makes brokers of all versions wait only for the metadata index.
     private static final ByteString NO_TOPIC = ByteString.copyFrom(new byte[TopicId.BYTES]);
 
     private final NodeIdentity identity;

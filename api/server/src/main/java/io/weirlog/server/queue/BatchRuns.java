@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the jobs of one unpacked batch into runs.
 final class BatchRuns {
-    /// Fewer hashes take about as much memory as a run of their own.
+    /// The shortest series of equal keys that is joined. Fewer key hashes take about as much memory as a separate run.
     private static final int ONE_KEY_RECORDS_MIN = 8;
 
     private final boolean withKeys;
@@ -46,7 +46,7 @@ final class BatchRuns {
         return hash == Offer.Run.NO_KEY ? 1 : hash;
     }
 
-    /// Returns how much of a demand's limit of records the jobs use.
+    /// Returns how much the collected jobs count against a demand's record limit.
     int weight() {
         return listedRecords + joinedRecords / Demand.JOINED_RECORDS_PER_RECORD;
     }
@@ -82,7 +82,7 @@ final class BatchRuns {
         return runs;
     }
 
-    /// Compares in place, and from the end, where keys usually differ.
+    /// Returns whether the record repeats the previous key. It compares in place from the end, where keys often differ.
     private boolean hasLastKey(RecordReader reader) {
         if (lastKey == null || !reader.hasKey()) {
             return lastKey == null && !reader.hasKey();

@@ -85,13 +85,13 @@ public final class LeasedRecords {
     private RecordChunk chunk(LeasedRange range, long from, long recordBytes) {
         var partition = range.partition();
         long wantedBytes = (range.end().value() - from) * Math.max(1, recordBytes);
-        // The read of another worker may end before `from`, so this looks twice.
+        // Try a shared read twice, because another worker's read may end before `from`.
         for (int round = 0; ; round++) {
             var cached = cache.find(partition, from, range.epoch());
             if (cached.isPresent()) {
                 return cached.get();
             }
-            // Retried jobs are scattered, so the records after them are of no use.
+            // Retried jobs are scattered, so reading ahead would not help them.
             if (Math.max(wantedBytes, range.bytes()) >= UNCACHED_BYTES || range.attempt() > 1 || round == 2) {
                 return fetch(range, from, (int) Math.min(READ_BYTES_MAX, wantedBytes + wantedBytes / 8));
             }

@@ -58,11 +58,11 @@ public final class LocalOffers {
         if (topic.isEmpty()) {
             return CompletableFuture.failedFuture(failure(id, new ReadRefusal.NotLeader()));
         }
-        // A restore sets the positions of queues last. Until then a queue would repeat its finished jobs.
+        // Offer nothing during a restore: it sets queue positions last, so a queue would repeat finished jobs.
         if (RestoredTopics.isRestoring(topic.get())) {
             return ProblemException.failed(QueueProblems.restoring());
         }
-        // A start that was looked up is reported at once, so that the coordinator stores it.
+        // A start offset that was just looked up is returned without waiting, so that the coordinator stores it.
         return CompletableFuture.completedFuture(id)
                 .thenComposeAsync(
                         _ -> read(id, request, start(id, request), request.getWaits() && request.hasOffset()),

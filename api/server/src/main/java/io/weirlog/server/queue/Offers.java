@@ -17,7 +17,7 @@ import io.weirlog.v1.ErrorReason;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Brings a coordinator's demands to the leaders of their partitions, here or at other brokers. Thread-safe.
+/// Sends a coordinator's demands for jobs to the partitions' leaders, on this or other brokers. Thread-safe.
 public final class Offers {
     private static final long ANSWER_MILLIS_MAX = LocalOffers.WAIT_MILLIS + 5_000;
 
@@ -33,7 +33,7 @@ public final class Offers {
         this.leaders = leaders;
     }
 
-    /// Never blocks or fails.
+    /// Asks the partition's leader for an offer. It never blocks, and the future never fails.
     public CompletableFuture<Offer> ask(Demand demand) {
         var request = request(demand);
         var elsewhere = topics.ledElsewhere(demand.partition());

@@ -85,8 +85,8 @@ public final class QueueRetention implements MetadataListener {
         return TopicConfigs.effective(topic.configs()).text(TopicConfigs.RETENTION_QUEUE);
     }
 
-    /// Returns whether records from before the queue began stop its deletions. No worker saw them, so only an operator
-    /// may give them up.
+    /// Returns whether records from before the queue's first offset block deletion by `retention.queue`. No worker has
+    /// seen them, so only an operator may delete them.
     public static boolean keepsEarlierRecords(String queue, QueuePartition position, MetadataImage image) {
         return position.getFirstOffset() > 0
                 && !position.getOfDeadTopic()
@@ -159,7 +159,8 @@ public final class QueueRetention implements MetadataListener {
         return known.epoch().equals(epoch) && !end.isAfter(known.endOffset()) ? end : Offset.ZERO;
     }
 
-    /// A tiered log forgets the epochs of its archived records. Only an unclean election can have shortened one.
+    /// Returns whether the log's end offset for the epoch is reliable. A tiered log forgets the epochs of its archived
+    /// records, but only an unclean election can have truncated such an epoch.
     private boolean knowsEndOf(LeaderEpoch epoch, TopicPartition id, PartitionView.Leading view) {
         return view.archive().isEmpty()
                 || view.log()

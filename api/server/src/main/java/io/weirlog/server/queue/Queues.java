@@ -53,7 +53,7 @@ public interface Queues {
     /// Unlike the RPC, this accepts a queue without topics, and topics that do not exist yet. It fails with
     /// `INVALID_QUEUE` if a consumer group has the name.
     ///
-    /// @param client answers for dead letters, and is charged for the queue's memory
+    /// @param client the client whose rights authorize dead letters, and who is charged for the queue's memory
     CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request, ClientIdentity client);
 
     /// Unlike the RPC, this accepts topics that do not exist yet.
@@ -62,7 +62,7 @@ public interface Queues {
     /// Returns the coordinator's view of the queue. The partitions' end offsets may be a few seconds old.
     CompletableFuture<DescribeQueueResponse> describe(String queue);
 
-    /// As [#describe], with the current ends from the partitions' leaders.
+    /// As [#describe], but asks the partitions' leaders for their current end offsets.
     CompletableFuture<DescribeQueueResponse> measure(String queue);
 
     /// Returns one page for the whole cluster.

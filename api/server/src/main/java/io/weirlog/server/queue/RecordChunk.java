@@ -8,7 +8,7 @@ import java.util.List;
 
 /// All records that a partition has between two offsets.
 ///
-/// @param records ascending
+/// @param records the records in offset order
 /// @param epoch the chunk has no records of later leader epochs
 
 public record RecordChunk(long start, long end, List<ConsumedRecord> records, LeaderEpoch epoch) {

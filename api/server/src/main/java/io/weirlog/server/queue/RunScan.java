@@ -51,7 +51,7 @@ final class RunScan {
 
     /// Bounds the batches that all scans have in memory.
     ///
-    /// @param large is needed in addition, for a batch that is large as stored or unpacked
+    /// @param large an additional permit for a batch whose stored or decompressed size is large
     record Permits(Semaphore any, Semaphore large) {}
 
     @FunctionalInterface
@@ -166,7 +166,7 @@ final class RunScan {
         long lacking = compacted + seen - next;
         if (hasJobs(batch)) {
             var reader = RecordReader.open(batch, unpackedBytesMax);
-            // A compressed batch may have millions of records, and each adds to the offer.
+            // Limit the offer's size, because one compressed batch may hold millions of records.
             while (reader.next()) {
                 if (found.weight() >= QueueLimits.JOBS_MAX) {
                     end = reader.offset();
@@ -187,7 +187,7 @@ final class RunScan {
         next = end;
     }
 
-    /// Several queues may share a dead topic, and clients may write to it.
+    /// In a dead topic only this queue's letters are jobs, because other queues and clients may write there too.
     private boolean isJob(RecordReader reader) {
         return !request.hasLettersOf()
                 || reader.headers()
@@ -196,7 +196,7 @@ final class RunScan {
     }
 
     private OfferedRun.Builder newRun(RecordBatch batch, long start) {
-        // The leader's current epoch is no substitute: jobs whose lease names another epoch may count as gone.
+        // Never fall back on the current epoch: jobs whose lease names the wrong epoch may count as gone.
         int epoch = epochs.apply(start).map(LeaderEpoch::value).orElse(Math.max(0, batch.leaderEpoch()));
         return OfferedRun.newBuilder()
                 .setStartOffset(start)

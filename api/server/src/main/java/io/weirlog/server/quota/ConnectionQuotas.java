@@ -29,7 +29,7 @@ public final class ConnectionQuotas {
     }
 
     public sealed interface Admission {
-        /// @param leave gives the place back; the caller runs it exactly once
+        /// @param leave releases the slot; the caller runs it exactly once
         record Admitted(Runnable leave) implements Admission {}
 
         record Refused(Problem problem) implements Admission {}

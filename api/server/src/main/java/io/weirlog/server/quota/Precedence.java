@@ -61,7 +61,7 @@ enum Precedence {
         throw new IllegalArgumentException("a quota of nobody: " + entity);
     }
 
-    /// Whether there may be more accounts than quotas and users.
+    /// Returns whether each client id gets its own account, so that accounts may outnumber quotas and users.
     boolean isOfEachClientId() {
         return clientId == Part.DEFAULT;
     }

@@ -185,7 +185,7 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
         return meters.throttled();
     }
 
-    /// Accounts that are kept.
+    /// Returns the number of accounts in memory.
     int rateCount() {
         return rates.size();
     }

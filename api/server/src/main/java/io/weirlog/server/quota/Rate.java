@@ -71,7 +71,7 @@ final class Rate {
         return Math.min(from + cost - nowNanos, DEBT_NANOS_MAX) + nowNanos;
     }
 
-    /// Whether a new account would be no different.
+    /// Returns whether the bucket is full, so that a new account would behave the same.
     boolean isIdle(long nowNanos) {
         return paidNanos.get() - (nowNanos - burstNanos) <= 0;
     }

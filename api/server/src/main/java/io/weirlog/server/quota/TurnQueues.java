@@ -30,7 +30,7 @@ final class TurnQueues {
     private static final String TASK = "quota-turns";
     /// The minimum pause, so that small requests are released in batches. Credit that accrues meanwhile is not lost.
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
-    /// A debt may shrink when an estimate is corrected, and a queue stays in memory until its next check.
+    /// The maximum pause, because a refund may shorten the wait, and a queue stays in memory until its next check.
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final BiFunction<ClientIdentity, QuotaKey, Optional<Rate>> accounts;
@@ -62,7 +62,7 @@ final class TurnQueues {
         private final ClientIdentity client;
         private final List<Use> uses;
         private final CompletableFuture<Void> granted = new CompletableFuture<>();
-        /// The uses before this one are charged.
+        /// The index of the first use that is not charged yet.
         private int next;
         private @Nullable Queue queue;
 
@@ -163,7 +163,7 @@ final class TurnQueues {
         var queue = queues.get(rate);
         if (queue == null) {
             queue = new Queue();
-            // A queue without a check would block its account for good, so the check comes first.
+            // Schedule the check first: if that failed later, the queue would block its account forever.
             checkLater(rate, queue);
             queues.put(rate, queue);
         }
@@ -222,7 +222,7 @@ final class TurnQueues {
         return released;
     }
 
-    /// No later check finds a waiter that has left its queue. After a failure it skips its remaining quotas.
+    /// Grants the turn if the waiter's remaining quotas throw. It has left its queue, so nothing else would wake it.
     private void proceedOrGrant(Waiter waiter) {
         Scheduler.step(TASK, () -> proceed(waiter), () -> grant(waiter)).run();
     }

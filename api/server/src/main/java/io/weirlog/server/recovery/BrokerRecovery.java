@@ -141,7 +141,8 @@ public final class BrokerRecovery implements MetadataListener {
         }
     }
 
-    /// A directory that was offline may return after the others have followed the recovery. Their logs are not foreign.
+    /// Reports the logs of the current and of a foreign metadata history separately. A broker has both if an offline
+    /// directory returns after its other directories have followed the recovery.
     private void reportByHistory(
             BrokerEpoch epoch, MetadataImage image, HistoryPosition seen, List<StoredLogs.Log> logs) throws Refused {
         var own = new ArrayList<HistoryRequest.FoundLog>();
@@ -174,7 +175,7 @@ public final class BrokerRecovery implements MetadataListener {
         }
     }
 
-    /// The position on the disks proves that an operator had raised the level, even if the metadata have lost that.
+    /// Raises the feature level if the metadata have lost it. A history position on disk proves the earlier upgrade.
     private boolean hasFeatureLevel() {
         if (Feature.HISTORY.isIn(feed.image().featureLevel())) {
             return true;

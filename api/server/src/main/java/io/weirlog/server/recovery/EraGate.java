@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Begins an era of the history before a newly active controller lets any other command into the log. Otherwise an
-/// older copy of the metadata could continue an era under indexes that nodes have already seen.
+/// Begins a new era of the metadata history (ADR 40) before a newly active controller accepts any other command.
+/// Otherwise an older copy of the metadata could continue an era with indexes that nodes have already seen.
 public final class EraGate implements Submitter {
     private static final long ANSWER_SECONDS_MAX = 3;
 
@@ -48,7 +48,7 @@ public final class EraGate implements Submitter {
         }
         if (active.term() != term || !begun.getNow(true)) {
             term = active.term();
-            // Below the feature level, the command that raises it begins this term's era.
+            // If the feature level is too low for eras, the command that raises it begins this term's era.
             begun = Feature.HISTORY.isIn(metadata.get().featureLevel())
                     ? begin()
                     : CompletableFuture.completedFuture(true);

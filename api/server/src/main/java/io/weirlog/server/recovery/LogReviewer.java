@@ -74,7 +74,7 @@ public final class LogReviewer implements AutoCloseable {
         var verdicts = new ArrayList<HistoryRequest.Verdict>();
         brokers.ask(image, ids)
                 .forEach((id, logs) -> new LogReview(image, id, logs).verdict().ifPresent(verdicts::add));
-        // A broker that has restarted since its answer may have lost records.
+        // Drop the verdicts about a broker that has restarted since its answer, because it may have lost records.
         var now = metadata.get();
         verdicts.removeIf(verdict -> !now.broker(verdict.broker()).equals(image.broker(verdict.broker())));
         if (verdicts.isEmpty()) {

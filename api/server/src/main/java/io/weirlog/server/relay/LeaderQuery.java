@@ -42,10 +42,8 @@ public final class LeaderQuery<Q, A> {
         /// Another broker's answers, one for each question.
         CompletableFuture<List<A>> at(BrokerId broker, List<Q> questions);
 
-        /// Returns the answer's error, if any.
         Optional<Problem> problem(A answer);
 
-        /// Builds an answer that carries the error.
         A failed(Q question, Problem problem);
     }
 

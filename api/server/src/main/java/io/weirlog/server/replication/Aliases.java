@@ -24,7 +24,7 @@ final class Aliases {
         return alias;
     }
 
-    /// False if the alias stands for another partition, or there are too many.
+    /// Records an alias. Returns false if it already stands for another partition, or if there are too many aliases.
     synchronized boolean learn(int alias, TopicPartition partition) {
         var known = byAlias.get(alias);
         if (known != null) {

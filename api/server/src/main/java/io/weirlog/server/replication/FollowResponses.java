@@ -170,7 +170,7 @@ final class FollowResponses {
         };
     }
 
-    /// Empty for a heartbeat.
+    /// Returns the response's messages. A heartbeat has none.
     ///
     /// @throws Malformed if the response is invalid; the caller must then release the payload
     List<FromLeader> decode(Framed<FollowResponse> framed) throws Malformed {

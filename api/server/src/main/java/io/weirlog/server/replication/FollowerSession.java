@@ -82,7 +82,6 @@ final class FollowerSession implements Outbound<ToFollower> {
         this.responses = new FollowResponses(aliases);
     }
 
-    /// Whether the peer has passed the admission check.
     boolean isAccepted() {
         return stream != null;
     }

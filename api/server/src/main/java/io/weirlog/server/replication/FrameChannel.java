@@ -117,7 +117,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
 
     /// Lets the reading thread run the work that the messages trigger.
     private static final class Turns extends ChannelInboundHandlerAdapter {
-        /// After a longer turn the answers are sent immediately, because each further read may wait for the disk again.
+        /// After a slower read, replies are flushed at once, because further reads may wait for the disk again.
         private static final long QUICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
         @Override

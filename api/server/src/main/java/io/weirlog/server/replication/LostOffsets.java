@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Brings an operator's consent to skip lost offsets to all replicas of a partition.
+/// Sends an operator's consent to skip lost offsets to all replicas of a partition.
 public record LostOffsets(NodeIdentity identity, ReplicaManager partitions, BrokerFanOut fanOut) {
     /// Returns the offset ranges that each responding replica skips; see [ReplicaRepairs#skipLost].
     public CompletableFuture<SortedMap<BrokerId, List<OffsetRange>>> skip(

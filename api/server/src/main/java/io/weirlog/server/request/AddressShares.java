@@ -74,7 +74,7 @@ public final class AddressShares {
                 .map(AddressBlock::of);
     }
 
-    /// The addresses that hold something.
+    /// Returns the number of address blocks that hold a part of the resource.
     int addresses() {
         return held.size();
     }

@@ -37,7 +37,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
         /// @param passwordKey the stored key of the password that was proved, with [LoginMethod#PASSWORD]
         record User(String name, LoginMethod method, Set<String> claimedRoles, Optional<SecretBytes> passwordKey)
                 implements Principal {
-            /// A login with more is refused: dropping a role could drop a rule that denies.
+            /// A login with more roles is refused, because dropping a role could drop a deny rule.
             public static final int CLAIMED_ROLES_MAX = 500;
 
             public User {
@@ -76,7 +76,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
                     ? withSubject(certificate.getSubjectX500Principal().getName())
                     : this;
         } catch (SSLPeerUnverifiedException e) {
-            return this; // It has shown no certificate.
+            return this; // The client has presented no certificate.
         }
     }
 
@@ -130,7 +130,7 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
     /// Returns this identity with a new client id, truncated if too long. An empty id is ignored.
     public ClientIdentity named(String newClientId) {
         if (newClientId.equals(clientId)) {
-            return this; // As with almost all requests of a connection.
+            return this; // Almost all requests of a connection repeat its client id.
         }
         var name = newClientId.substring(0, Math.min(newClientId.length(), CLIENT_ID_CHARS_MAX));
         return name.isEmpty() ? this : new ClientIdentity(principal, SafeText.of(name), address, listener);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /// Tracks this broker's client connections, for all protocols. Thread-safe.
 public final class ConnectedClients {
-    /// Bounds what a gateway's connection remembers of the users that have called over it.
+    /// The most users that one connection tracks. A gateway may call for any number of users.
     private static final int USERS_PER_CONNECTION_MAX = 1_000;
 
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
@@ -43,7 +43,7 @@ public final class ConnectedClients {
             return places.containsKey(user);
         }
 
-        /// Keeps a place in a user's quota until the connection ends.
+        /// Holds a slot of the user's connection quota until the connection ends.
         ///
         /// @return false if the caller still has to run `giveBack`
         public synchronized boolean keep(String user, Runnable giveBack) {

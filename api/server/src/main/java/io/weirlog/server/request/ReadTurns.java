@@ -3,10 +3,10 @@ package io.weirlog.server.request;
 import io.weirlog.metadata.access.QuotaKey;
 import java.util.List;
 
-/// Charges the answer of one fetch, whose size is known only after it was read. An answer that has to wait is dropped,
-/// so that it holds no memory, and is read again at its turn. Used by one thread at a time.
+/// Charges a fetch's response to the read quota, once the read has shown its size. A throttled response is dropped, so
+/// that it holds no memory, and is read again when the throttle ends. Used by one thread at a time.
 public final class ReadTurns {
-    /// A response that has grown by at most the paid bytes divided by this number does not queue again.
+    /// A re-read response is not throttled again if it has grown by at most the charged bytes divided by this number.
     private static final int GROWTH_DIVISOR = 8;
 
     private final Throttle throttle;
@@ -28,7 +28,7 @@ public final class ReadTurns {
         return throttle.limits(client, QuotaKey.BYTES_READ_PER_SECOND);
     }
 
-    /// Returns the turn of an answer. The earlier turns of the fetch must have been granted.
+    /// Charges a response, and returns its place in the quota's queue. Earlier turns must have been granted.
     public Turn take(long answerBytes) {
         long missingBytes = answerBytes - paidBytes;
         boolean isCovered = missingBytes <= paidBytes / GROWTH_DIVISOR;

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RequestMemory {
     private final long bytesMax;
     private final long bytesPerAddressMax;
-    /// Absent if one address may hold everything.
+    /// The memory of each address; empty if one address may use all of it.
     private final Optional<AddressShares> shares;
     private final AtomicLong bytesInUse = new AtomicLong();
 
@@ -96,7 +96,6 @@ public final class RequestMemory {
         return bytesPerAddressMax;
     }
 
-    /// Returns the bytes reserved for all clients together.
     public long bytesInUse() {
         return bytesInUse.get();
     }

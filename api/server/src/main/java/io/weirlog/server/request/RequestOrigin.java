@@ -186,7 +186,7 @@ public final class RequestOrigin {
         return client;
     }
 
-    /// Empty for calls within the process, and for those that other brokers pass on.
+    /// Returns the client's connection; empty for calls within the process and for forwarded calls.
     public Optional<ConnectedClients.Connection> connection() {
         return connection;
     }
@@ -219,7 +219,7 @@ public final class RequestOrigin {
         throttle = newThrottle;
     }
 
-    /// From now on the call is refused where it would have to wait for a quota.
+    /// Makes the call fail instead of waiting whenever a quota throttles it.
     public void neverWaits() {
         mayWait = false;
     }
@@ -243,7 +243,6 @@ public final class RequestOrigin {
         return new ReadTurns(throttle, client);
     }
 
-    /// Whether the client has a limit.
     public boolean isLimited(QuotaKey key) {
         return throttle.limits(client, key);
     }

@@ -90,7 +90,7 @@ public final class ServiceBuilder {
             return Problems.toStatus(refused.problem());
         }
         if (cause instanceof StatusRuntimeException) {
-            return cause; // Another node's answer, or a service's that was called within the process.
+            return cause; // This status comes from another node, or from a service within the process.
         }
         LOG.error("a request could not be answered", cause);
         return Problems.toStatus(ServerProblems.internal("the request failed: see the broker's log"));

@@ -4,10 +4,10 @@ import io.weirlog.metadata.access.QuotaKey;
 import java.time.Duration;
 import java.util.List;
 
-/// Bounds how fast a client uses something of this broker. Thread-safe, and cheap enough to be asked for each batch.
+/// Enforces the rate quotas of clients at this broker. Thread-safe, and cheap enough to call for each batch.
 ///
-/// A request takes a [Turn], and is served once its client owes nothing. It may overdraw the account, and then the next
-/// one waits.
+/// A request takes a [Turn], and is served once its client's throttle time is over. The request may exceed the quota,
+/// and then the next request waits.
 public interface Throttle {
     /// No client has a limit.
     Throttle NONE = new Throttle() {
@@ -51,7 +51,7 @@ public interface Throttle {
         return charge(client, key, 0);
     }
 
-    /// The longest debt that the client has in the quotas of these uses.
+    /// Returns the client's longest remaining throttle time among the quotas of these uses.
     default Duration owed(ClientIdentity client, List<Use> uses) {
         var longest = Duration.ZERO;
         for (var use : uses) {
@@ -61,10 +61,9 @@ public interface Throttle {
         return longest;
     }
 
-    /// Whether there is a limit for that client.
     boolean limits(ClientIdentity client, QuotaKey key);
 
-    /// Counts a use that cannot wait for a turn. An `amount` of 0 only asks.
+    /// Charges usage that cannot be delayed. An `amount` of 0 only queries the throttle time.
     ///
     /// @return how long the client's next request has to wait
     Duration charge(ClientIdentity client, QuotaKey key, long amount);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// @param granted completes at the turn. Cancelling it gives up the place.
 /// @param quota the quota with the longest expected wait
-/// @param ahead how many wait before this one
+/// @param ahead the number of requests queued before this one
 /// @param memory counts what the client holds while it waits
 public record Turn(
         CompletableFuture<Void> granted, QuotaKey quota, Duration expectedWait, int ahead, MemoryBudget memory) {

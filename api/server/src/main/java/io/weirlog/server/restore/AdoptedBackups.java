@@ -44,7 +44,7 @@ final class AdoptedBackups {
         return spared;
     }
 
-    /// Another cluster may have adopted the backup since, or this one may have adopted it again.
+    /// Returns false if another cluster has adopted the backup since, or this one has adopted it again after `floor`.
     private static boolean isReleased(OwnerNotes notes, MetadataImage floor) {
         var archives = floor.state().archives();
         return notes.successors().stream()

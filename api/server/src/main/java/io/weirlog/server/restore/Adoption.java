@@ -75,7 +75,7 @@ final class Adoption {
         var command = adoptionOf(backup.name());
         ClusterCalls.requireAccepted(image.dryRun(command));
         if (!request.getValidateOnly()) {
-            // The restored topics must be in some checkpoint at all times.
+            // Write a checkpoint before the handover, so that some checkpoint always lists the restored topics.
             Checkpointer.write(context, context.own().checkpoints());
             if (!isRepeated) {
                 OwnerNotes.handOver(
@@ -117,7 +117,7 @@ final class Adoption {
         return ReleaseBackupResponse.newBuilder().setBackup(backup.name()).build();
     }
 
-    /// Two adoptions at once can both leave a note.
+    /// Returns the clusters that have adopted the backup. Concurrent adoptions can leave more than one.
     private List<String> successors() throws IOException {
         return OwnerNotes.read(context.store(), backup.name()).successors().stream()
                 .map(OwnerNotes.Successor::name)
@@ -167,7 +167,7 @@ final class Adoption {
         }
     }
 
-    /// The current ends say nothing about the backup, because both clusters may have written since the restore.
+    /// Compares the backup with the end offsets at the time of the restore, since both clusters may have written later.
     private void compare(TopicImage restored, TopicImage source) throws IOException {
         var origin = restored.archive().origin();
         boolean isArchived = TopicConfigs.effective(restored.configs()).isArchived();

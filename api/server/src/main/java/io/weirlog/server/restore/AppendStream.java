@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 final class AppendStream implements AutoCloseable {
     private final ClientCall<ProduceRequest, ProduceResponse> call;
 
-    /// The last entry throws the reason why the stream has ended.
+    /// The append results in order. Once the stream has ended, the last entry throws the reason.
     private final BlockingQueue<Supplier<AppendResult>> results = new LinkedBlockingQueue<>();
 
     AppendStream(Channel services) {

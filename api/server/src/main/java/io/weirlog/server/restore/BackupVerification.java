@@ -110,7 +110,7 @@ public final class BackupVerification {
         private final TopicPartition partition;
         private final Listener listener;
 
-        /// The offsets of the lost manifest or pages. Only a rebuild finds their objects.
+        /// The offset ranges whose manifest or pages are lost. Only rebuilding the manifest finds their objects.
         private final List<OffsetRange> unlisted = new ArrayList<>();
 
         private final Set<OffsetRange> holes = new HashSet<>();

@@ -26,7 +26,6 @@ record CheckpointKey(String text, long millis) {
         return backup + "/checkpoints/";
     }
 
-    /// The metadata index of the checkpoint.
     long index() {
         int start = text.lastIndexOf('/') + 1;
         return Long.parseUnsignedLong(text, start, text.indexOf('-', start), 10);

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 
 /// Chooses among a cluster's checkpoints. All lists have the oldest first.
 final class CheckpointRetention {
-    /// The floor advances in this many steps during `archive.keep.ms`.
+    /// Old checkpoints are thinned out to this many per `archive.keep.ms`, and sweeps run as often.
     static final int STEPS = 4;
 
-    /// A restore falls back on an earlier checkpoint if the newest is damaged.
+    /// The number of newest checkpoints that are kept, so that a restore has a fallback if the last one is damaged.
     private static final int NEWEST_KEPT = 3;
 
     private CheckpointRetention() {}
@@ -53,7 +53,7 @@ final class CheckpointRetention {
         return List.copyOf(kept);
     }
 
-    /// Returns the checkpoints before the floor, and those that neither a restore nor a later floor needs.
+    /// Returns the checkpoints before the [#floor], and those that neither a restore nor a later floor needs.
     static List<CheckpointKey> expired(
             List<CheckpointKey> keys,
             long nowMillis,

@@ -49,7 +49,7 @@ public final class Checkpointer implements AutoCloseable {
     /// Only the sweeper thread uses this field.
     private long nextSweepNanos = System.nanoTime();
 
-    /// Deletes the objects that neither the floor nor later metadata name.
+    /// Deletes the objects that neither `floor`, the oldest kept checkpoint, nor later metadata refer to.
     @FunctionalInterface
     public interface Sweep {
         void run(MetadataImage floor, Set<String> sparedPrefixes) throws IOException;
@@ -114,7 +114,7 @@ public final class Checkpointer implements AutoCloseable {
                 context.services(), Deadline.after(Math.max(SURVEY_MILLIS_MIN, intervalMillis), TimeUnit.MILLISECONDS));
         survey.run()
                 .ifPresent(why -> LOG.warn("the checkpoint repeats earlier offsets of some groups or queues: {}", why));
-        // The image must show each deletion of a topic whose offsets the coordinators had dropped.
+        // Refresh the metadata now, so that they show the deletion of each topic whose offsets the survey missed.
         var image = context.newestImage();
         var keys = predecessors(backup, listed, image);
         var previous = backup.newest(keys, LOG::warn);
@@ -136,11 +136,11 @@ public final class Checkpointer implements AutoCloseable {
         return checkpoint;
     }
 
-    /// Lists again if the metadata have changed. A flush may have written the last checkpoint before an operator's
-    /// mistake since the listing, and only its successor can make it a landmark.
+    /// Returns the earlier checkpoints, listed anew if the metadata have changed. A flush may just have written the
+    /// last checkpoint before an operator's mistake, and only the next checkpoint can protect it ([Landmarks]).
     private static List<CheckpointKey> predecessors(
             BackupFolder backup, List<CheckpointKey> listed, MetadataImage image) throws IOException {
-        // A listing from before a move names the checkpoints of another history.
+        // Ignore keys that were listed before the cluster moved to a new folder: they belong to another history.
         var keys = listed.stream()
                 .filter(key -> key.text().startsWith(CheckpointKey.folder(backup.name())))
                 .toList();
@@ -185,7 +185,7 @@ public final class Checkpointer implements AutoCloseable {
                 nextSweepNanos = System.nanoTime()
                         + TimeUnit.MILLISECONDS.toNanos(context.ownership().keepMillis() / CheckpointRetention.STEPS);
                 var spared = AdoptedBackups.expire(context.store(), image);
-                // The sweep must see each topic that was restored from a checkpoint that is deleted by now.
+                // Catch up first, so that the sweep sees the topics restored from checkpoints that are now deleted.
                 context.ownership().catchUp();
                 sweep.run(image, spared);
             }

@@ -45,7 +45,7 @@ public final class FolderOwnership {
             Supplier<CompletableFuture<Void>> caughtUp,
             InstantSource clock) {}
 
-    /// A confirmation holds for one folder and one era.
+    /// The folder and the metadata era for which a confirmation of ownership is valid.
     private record Tenure(Optional<String> folder, Optional<Long> era) {
         static Tenure of(MetadataImage image) {
             return new Tenure(image.archivePrefix(), image.position().map(HistoryPosition::era));

@@ -60,7 +60,7 @@ record ForkedHeads(NewerHeads search, String nextFolder) {
         }
     }
 
-    /// Bisects the offsets from `from` on, because a lookup names only the archive's start.
+    /// Finds the local log's start by binary search from `from`, because an offset lookup returns the archive's start.
     private long logStart(NewerHeads.Found found, long from) throws IOException {
         long low = from;
         long high = search.commonEnd(found);

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /// Names the checkpoints right before an operator gave up archived records. They are not thinned out, so a mistake can
 /// be undone for `archive.keep.ms`.
 final class Landmarks {
-    /// Each kind has its own bound, because some programs delete records all day.
+    /// The limit applies to each kind of landmark separately, because some programs delete records all day.
     private static final int PER_KIND_MAX = 16;
 
     private Landmarks() {}

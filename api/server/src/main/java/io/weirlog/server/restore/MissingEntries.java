@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// The users, rules, quotas and settings of a backup that this cluster lacks. A restore changes no existing entry, and
 /// adds none twice: an entry that is gone again was deleted on purpose.
 final class MissingEntries {
-    /// A command stays below its limit in bytes even with the longest names.
+    /// This many rules fit into one metadata command, even with the longest names.
     private static final int RULES_PER_COMMAND = 100;
 
     private final Optional<ClusterRestore> progress;

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 ///
 /// @param other the other history's newest checkpoint, which tells what that history has deleted
 record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, MetadataImage other) {
-    /// Failed rounds and damage can put other manifests before the last committed one.
+    /// The number of manifests to try, because failed uploads and damage can hide the last committed one.
     private static final int CANDIDATES = 8;
 
     private static final long FETCH_WAIT_MILLIS = 5_000;
@@ -78,7 +78,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         }
     }
 
-    /// The disks have all records of a compacted topic, so its head cannot move without them.
+    /// Only tiered topics are searched. A compacted topic needs all records on disk, so its head cannot advance alone.
     static boolean isSearched(TopicImage topic) {
         return TopicConfigs.effective(topic.configs()).isTiered() && !RestoredTopics.isImporting(topic);
     }
@@ -167,7 +167,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         if (calls.retry(() -> continuesLog(found))) {
             return Optional.of(found);
         }
-        // The other history's log needs this head if it is chosen, and no head can be taken after the move.
+        // The recovery may still choose the log that needs this head, and the move to a new folder would lose it.
         if (RecoveryStatus.mayReplaceLog(image, image.partition(found.id()).orElseThrow())) {
             throw RestoreProblems.refused("two histories have written " + found.topic() + "-"
                     + found.id().partition()
@@ -176,7 +176,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         return found.earlier().flatMap(this::continuing);
     }
 
-    /// Two histories use the same leader epochs, so only the last batch that both should have tells them apart.
+    /// Compares the last batch that both the log and the head should have, since two histories reuse leader epochs.
     private boolean continuesLog(Found found) throws IOException {
         if (image.partition(found.id()).flatMap(PartitionImage::leader).isEmpty()) {
             throw RestoreProblems.refused(found.topic() + "-" + found.id().partition()
@@ -204,8 +204,8 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         return Math.min(end, found.head().end().value());
     }
 
-    /// The other history sweeps the manifests that it has replaced, so a missing one is no contradiction. Its repairs
-    /// put the same batches into other objects.
+    /// Returns whether the newer head continues this cluster's archive. A missing manifest is no contradiction, because
+    /// the other history sweeps replaced ones. Batches are compared too, as repairs move them to other objects.
     private boolean extendsArchive(Found found) throws IOException, MalformedBatchException {
         try {
             return !found.own().end().isAfter(found.head().start())

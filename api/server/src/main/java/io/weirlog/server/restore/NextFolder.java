@@ -39,7 +39,7 @@ record NextFolder(BackupFolder old, MetadataImage image, String name) {
         return new NextFolder(old, image, ClusterMarker.folderName(old.clusterId(), UUID.randomUUID()));
     }
 
-    /// Another history with the same era may have moved there.
+    /// Returns false if the folder is in use, as when another history with the same era has moved there.
     private static boolean isUnused(BackupFolder folder) throws IOException {
         var notes = OwnerNotes.read(folder.store(), folder.name());
         return notes.successors().isEmpty()
@@ -64,7 +64,7 @@ record NextFolder(BackupFolder old, MetadataImage image, String name) {
             }
         }
         for (var note : notes.writers()) {
-            // The `archive.keep.ms` of a stopped broker still counts.
+            // Copy the notes, because the `archive.keep.ms` of a stopped broker still counts.
             OwnerNotes.Writer.of(name, note.broker(), note.keepMillis(), Optional.empty())
                     .put(store);
         }

@@ -88,7 +88,7 @@ final class PartitionCheck {
         var reader = ObjectReader.open(store, object);
         var blocks = reader.footer().blocks();
         for (var block : blocks) {
-            // The other blocks of a damaged object may be copied, so all of them must be known.
+            // Finish a damaged object even after the deadline, because its intact blocks may be copied.
             if (!hasTime.getAsBoolean() && !damagedBlocks.containsKey(object)) {
                 return false;
             }

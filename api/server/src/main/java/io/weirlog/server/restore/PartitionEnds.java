@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 
 /// Asks the leaders where the archived partitions end, for one checkpoint.
 final class PartitionEnds {
-    /// No archive ever reaches this end, so a silent leader holds the settled positions back.
+    /// The end offset used if a leader does not answer. No archive reaches it, so [SettledPositions] do not advance.
     static final long UNKNOWN = Long.MAX_VALUE;
 
     private static final int PARTITIONS_PER_REQUEST = 1_000;

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /// Restores the positions of one group or queue in the pending topics. If that fails, these topics fail.
 final class ReaderRestore {
-    /// With notes of 4 KiB, a commit stays below 1 MiB.
+    /// This many positions keep a commit below 1 MiB, even if each has a note of 4 KiB.
     private static final int POSITIONS_PER_REQUEST = 200;
 
     private final ClusterCalls calls;
@@ -85,7 +85,7 @@ final class ReaderRestore {
                 .count();
     }
 
-    /// A restore that begins again may find a position in the original and one in the abandoned topic.
+    /// Keeps the higher position where a restarted restore finds one in both the original and the abandoned topic.
     private Map<Place, CheckpointPosition> positions(CheckpointReader whole) {
         var positions = new LinkedHashMap<Place, CheckpointPosition>();
         for (var position : whole.getPositionsList()) {

@@ -63,7 +63,7 @@ final class ReaderRewind {
         goBack(last, SettledPositions::settled, last.body().getEnds().getSettledMillis());
     }
 
-    /// No positions are known from before a loss that is older than every checkpoint.
+    /// Fills `breaks`. A loss that is older than every checkpoint is only reported, since no earlier position is known.
     private void findBreaks(List<TopicRestore> topics) throws IOException {
         var oldest = oldestImage();
         var tooOld = new TreeSet<String>();
@@ -130,7 +130,7 @@ final class ReaderRewind {
         }
     }
 
-    /// Takes each reader's lowest position during one upload interval, for a checkpoint without ends.
+    /// Rewinds each reader to its lowest position of the last upload interval, if the checkpoint has no end offsets.
     private void goBackOneInterval(Checkpoint last) throws IOException {
         var keys = source.keys().subList(0, source.keys().indexOf(last.key()) + 1);
         for (var key : CheckpointRetention.since(

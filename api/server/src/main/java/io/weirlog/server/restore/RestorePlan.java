@@ -51,8 +51,8 @@ record RestorePlan(
                 source.isWhole() ? Optional.of(EntryRestore.of(calls, source, image)) : Optional.empty());
     }
 
-    /// A time such as `-2h` names another checkpoint at each repetition. That would mix two times, and revive deleted
-    /// topics.
+    /// Refuses to repeat a whole restore from another checkpoint, which would mix two times and revive deleted topics.
+    /// A relative time such as `-2h` selects another checkpoint at each repetition.
     private static void requireOneTime(RestoreSource source, MetadataImage image, List<TopicPlan> plans) {
         var earlier = image.state()
                 .archives()

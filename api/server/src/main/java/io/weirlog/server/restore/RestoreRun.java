@@ -94,8 +94,8 @@ final class RestoreRun {
                 plan.source().backup().name());
     }
 
-    /// The copies come first, because they must be complete. The other topics are read for half of the remaining time
-    /// at most. Otherwise a large backup would outlast the deadline of every repetition.
+    /// Copied topics come first, because they must be complete. The other topics are read for half of the remaining
+    /// time at most. Otherwise a large backup would outlast the deadline of every repetition.
     private void restoreRecords(RestorePlan plan) {
         LongConsumer read = bytes -> advance(0, bytes);
         plan.examine(TopicPlan::isCopied, (topic, partition) -> topic.prepareCopy(partition, read));

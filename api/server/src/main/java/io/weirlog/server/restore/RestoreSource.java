@@ -61,7 +61,7 @@ record RestoreSource(
         }
         var chosen = choose(backup, candidates, at(request), notes);
         var image = chosen.image();
-        // A lower level would not record which objects the topics share, and its sweeps would delete them.
+        // A lower feature level would not record which objects the topics share, so sweeps would delete them.
         if (image.state().has(Feature.RECORDED_RESTORES)) {
             requireRecording(cluster);
         }

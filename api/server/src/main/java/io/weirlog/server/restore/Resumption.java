@@ -52,7 +52,7 @@ final class Resumption {
         var newest = old.newest(old.checkpoints(), _ -> {});
         var other = isTaken && newest.isPresent() ? newest.get().image() : MetadataImage.EMPTY;
         var search = new NewerHeads(old, calls, image, other);
-        // A history that was lost before its next note or checkpoint leaves only its uploads.
+        // Search even without a conflict: a history lost before its next note or checkpoint leaves only uploads.
         var heads = search.find(isTaken ? Long.MAX_VALUE : image.history().skipped());
         var next = NextFolder.of(old, image);
         if (isTaken && request.getTakeNewerHeads() && !request.getValidateOnly()) {
@@ -94,7 +94,7 @@ final class Resumption {
         return response.setHeadCount(listed.size()).setTakenCount(taken.size()).build();
     }
 
-    /// A late checkpoint of a lost history stops only the brokers that start while it is the newest.
+    /// Asks all brokers, since only those that start while a lost history's checkpoint is the newest see the conflict.
     private boolean isTakenForAnyBroker() {
         return calls
                 .call(ClusterServiceGrpc.getDescribeArchiveMethod(), DescribeArchiveRequest.getDefaultInstance())
@@ -113,7 +113,7 @@ final class Resumption {
                 .isPresent();
     }
 
-    /// Waits until the leader refuses appends, and has committed the earlier ones. Only those can be compared.
+    /// Waits until the leader refuses appends and has committed all earlier ones. Only committed records are compared.
     private boolean awaitPause(NewerHeads.Found found) {
         return calls.retry(() -> {
             ownership.catchUp();
@@ -153,8 +153,8 @@ final class Resumption {
                 .getOffsets(0);
     }
 
-    /// The newer records have producer ids and epochs that these metadata would give out again, and a retention that
-    /// they may not know.
+    /// Opens a recovery, because the current metadata would reuse the producer ids and epochs of the newer records, and
+    /// may not know their retention settings.
     private void openRecovery(long seenIndex) {
         calls.propose(new MetadataCommand.AlterHistory(
                 ClusterCalls.requestId(), HistoryRequest.Open.forNewerHeads(seenIndex, System.currentTimeMillis())));

@@ -30,7 +30,7 @@ record SettledPositions(CheckpointEnds ends, List<PackedReader> readers) {
         var before = previous.map(one -> one.body().getEnds()).orElse(CheckpointEnds.getDefaultInstance());
         var earlier = previous.map(Checkpoint::readers).orElse(List.of());
         var current = PartitionEnds.byPartition(lagging);
-        // The current end replaces one that was unknown, or that an unclean election has cut off.
+        // The current end offset replaces a pending one that was unknown, or that an unclean election has truncated.
         var awaited = before.getPendingList().stream()
                 .map(end -> end.toBuilder()
                         .setOffset(Math.min(end.getOffset(), current.getOrDefault(PartitionEnds.partition(end), 0L)))
@@ -72,7 +72,7 @@ record SettledPositions(CheckpointEnds ends, List<PackedReader> readers) {
                 .toList();
     }
 
-    /// A reader that was moved back repeats its work from there, so no earlier position stays ahead of it.
+    /// Caps the settled and pending positions at `now`, because a rewound reader repeats its work from there.
     private static CheckpointPosition with(
             CheckpointPosition now, CheckpointPosition settled, CheckpointPosition pending) {
         var next = now.toBuilder().clearSettled().clearPending();

@@ -45,8 +45,8 @@ final class StoredHistory {
                 && position.map(at -> image.relationTo(at).isPast()).orElse(true);
     }
 
-    /// Metadata below feature level 4 have no position. Their heads show another history even after the index has
-    /// caught up, because no upload is committed meanwhile.
+    /// Returns whether `image` continues `stored`. Below feature level 4 there is no history position, so heads are
+    /// compared. They reveal another history even after the index has caught up, as no upload commits meanwhile.
     private static boolean continues(MetadataImage image, MetadataImage stored) {
         return stored.position()
                 .map(position -> image.relationTo(position).isPast())

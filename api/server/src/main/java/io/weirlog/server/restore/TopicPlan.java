@@ -33,7 +33,8 @@ record TopicPlan(
         String name,
         Optional<TopicImage> existing,
         TopicId id) {
-    /// The old cluster kept running after its last checkpoint. Its clients may know later epochs and producer ids.
+    /// The leader epochs to skip. The old cluster ran on after its last checkpoint, so its clients may know later
+    /// epochs and producer ids.
     private static final int EPOCH_GAP = 100_000;
 
     private static final long PRODUCER_ID_GAP = 1L << 32;
@@ -179,7 +180,7 @@ record TopicPlan(
                 .mapToInt(one -> one.leaderEpoch().value())
                 .max()
                 .orElseThrow();
-        // A copy names no object of its source's ancestors.
+        // A copied topic refers to no objects of the topics from which its source was restored.
         var folders = isCopied() ? List.of(source.archive().id()) : RestoredTopics.folders(source);
         var origin = new TopicOrigin(
                 from.backup().name(),

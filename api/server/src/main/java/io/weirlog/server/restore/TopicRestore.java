@@ -121,7 +121,7 @@ final class TopicRestore {
         return partitions.clamp(partition, offset, !plan.isCopied());
     }
 
-    /// Compares a partition with the listing, for the plan.
+    /// Compares a partition's manifest with the store's listing, to report losses in the plan.
     void inspect(int partition) {
         describe(partition, check(partition, head(plan.heads(), partition)));
     }

@@ -97,7 +97,7 @@ public final class AccessProblems {
                 Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_UNKNOWN_ROLE, AccessChecks.unknownRole(role));
     }
 
-    /// Ends a call that is in progress.
+    /// Returns the error that ends a running call whose login is no longer valid.
     public static Problem expired(String why) {
         return Problems.problem(
                 Status.Code.UNAUTHENTICATED,

@@ -127,7 +127,7 @@ public final class AccessTranslation {
         }
     }
 
-    /// Empty for an empty text.
+    /// Parses an IP address. Returns empty for an empty string.
     public static Optional<InetAddress> address(String text) {
         if (text.isEmpty()) {
             return Optional.empty();

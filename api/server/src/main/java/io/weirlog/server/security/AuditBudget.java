@@ -48,7 +48,7 @@ final class AuditBudget {
         return balance(nowMillis) > 0;
     }
 
-    /// Repetitions leave half of the burst to events that the trail does not have yet.
+    /// Returns whether a repeated event may be written. Half of the burst is reserved for new events.
     boolean allowsRepetition(long nowMillis) {
         return balance(nowMillis) > burstBytes / 2;
     }

@@ -38,7 +38,7 @@ public final class AuditLog implements AutoCloseable {
     private static final long FLUSH_SECONDS = 5;
     private static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final Duration LOGIN_INTERVAL = Duration.ofMinutes(10);
-    /// More than the longest list of rules or deletions that a service accepts.
+    /// This size exceeds the longest list of rules or deletions that a service accepts.
     private static final int ACCEPTED_REQUEST_BYTES_MAX = 8 << 20;
 
     private static final int REQUEST_BYTES_MAX = 1 << 20;
@@ -145,7 +145,7 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /// A deletion without partitions needs no right, and its client can cancel it before it is refused.
+    /// A deletion without partitions counts too: it needs no right, and its client can cancel it before it is refused.
     private static boolean changesNothing(Message request) {
         return RequestSummary.onlyValidates(request)
                 || (request instanceof DeleteRecordsRequest deletion && deletion.getPartitionsCount() == 0);
@@ -203,7 +203,7 @@ public final class AuditLog implements AutoCloseable {
         lines.forEach(line -> LOG.info("{}", line));
     }
 
-    /// Writes the counts that are not yet due.
+    /// Writes the pending counts of merged events, even if they are not due yet.
     @Override
     public void close() {
         timer.shutdown();

@@ -134,7 +134,7 @@ final class AuditShare {
         }
     }
 
-    /// An event that never had a line stays queued.
+    /// Returns whether the event may be forgotten. An event that was never written stays queued.
     private static boolean isOld(Merged entry, long nowMillis) {
         return entry.wasWritten && Math.abs(nowMillis - entry.latest.time().toEpochMilli()) >= REMEMBERED_MILLIS;
     }

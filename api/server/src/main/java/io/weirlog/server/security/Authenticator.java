@@ -41,7 +41,7 @@ public interface Authenticator {
         /// @return the answer to it
         byte[] answer(byte[] message) throws LoginRefused;
 
-        /// Empty until the final message was answered.
+        /// Returns the client's proof, or empty until the final message has been answered.
         Optional<ScramProof> proof();
 
         default Optional<Login> done() {

@@ -68,7 +68,6 @@ public final class BrokerAuthenticator implements Authenticator {
         return adminToken.map(Supplier::get);
     }
 
-    /// Returns the current access metadata.
     public AccessImage users() {
         return access.get();
     }
@@ -136,7 +135,7 @@ public final class BrokerAuthenticator implements Authenticator {
                 .orElseThrow(BrokerAuthenticator::unknownToken);
     }
 
-    /// Keeps a provider or a certificate authority from naming `admin`, whose producer ids and tokens it would share.
+    /// Refuses an OpenID or certificate login as `admin`, which would share the admin's producer ids and tokens.
     private void checkName(String user) throws LoginRefused {
         if (adminToken.isPresent() && user.equals(ADMIN) && !config.superUsers().contains(ADMIN)) {
             throw new LoginRefused("with auth.admin.token.file, no certificate or OpenID token stands for '" + ADMIN

@@ -59,7 +59,6 @@ public final class CallRights {
                 .orElse(true);
     }
 
-    /// Whether the client may see the cluster's settings.
     public boolean seesSettings() {
         return caller.map(by -> by.authorizer()
                         .permits(

@@ -32,8 +32,8 @@ public record FixedRights(Set<String> superUsers, boolean hasAdminToken, Supplie
         return client.hasAdminToken() || isListed(client.principalName());
     }
 
-    /// Answers a question about a name, and must not authorize a client. The name `admin` means the stored user if
-    /// there is one, and otherwise the admin token.
+    /// Returns whether an explanation shows the name as a super user. It must not be used to authorize a client. The
+    /// name `admin` means the stored user if there is one, and otherwise the admin token.
     public boolean explainsAsSuper(String name) {
         return isListed(name) || meansAdminToken(name);
     }

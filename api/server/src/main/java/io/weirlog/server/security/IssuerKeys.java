@@ -32,7 +32,7 @@ interface IssuerKeys {
     static List<JsonWebKey> parse(String json, Object source) throws IOException {
         try {
             return new JsonWebKeySet(json).getJsonWebKeys();
-        } catch (JoseException | RuntimeException e) { // The library fails so on a member of the wrong type.
+        } catch (JoseException | RuntimeException e) { // A member of the wrong type causes a RuntimeException.
             throw new IOException(source + " does not hold a key set (JWKS)", e);
         }
     }
@@ -40,7 +40,7 @@ interface IssuerKeys {
     static Optional<Key> select(List<JsonWebKey> keys, JsonWebSignature token) {
         try {
             return Optional.of(new JwksVerificationKeyResolver(keys).resolveKey(token, List.of()));
-        } catch (JoseException | RuntimeException _) { // The library fails so on a header of the wrong type.
+        } catch (JoseException | RuntimeException _) { // A header of the wrong type causes a RuntimeException.
             return Optional.empty();
         }
     }

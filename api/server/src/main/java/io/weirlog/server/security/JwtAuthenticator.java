@@ -89,7 +89,7 @@ final class JwtAuthenticator {
         return admitted(checked);
     }
 
-    /// Version 0.2.0 read no roles. Its configurations keep accepting their tokens until a role could matter.
+    /// Accepts a token with unreadable roles while the cluster has no roles, because version 0.2.0 accepted it too.
     private Login admitted(Verified token) throws LoginRefused {
         if (token.rolesRefusal().isPresent() && hasRoles.getAsBoolean()) {
             throw token.rolesRefusal().get();
@@ -103,7 +103,7 @@ final class JwtAuthenticator {
         try {
             signed.setCompactSerialization(token);
             named = JsonUtil.parseJson(signed.getUnverifiedPayload()).get(ReservedClaimNames.ISSUER);
-        } catch (JoseException | RuntimeException e) { // The library fails so on a header of the wrong type.
+        } catch (JoseException | RuntimeException e) { // A header of the wrong type causes a RuntimeException.
             throw new LoginRefused(INVALID + "it is not a signed JWT");
         }
         if (!(named instanceof String name)) {

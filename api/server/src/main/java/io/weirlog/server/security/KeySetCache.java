@@ -34,7 +34,7 @@ final class KeySetCache implements IssuerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(KeySetCache.class);
     /// For this long after a failure, checks do not wait for a fetch: a hanging issuer would delay every one of them.
     private static final Duration FAILURE_COUNTS_FOR = Duration.ofMinutes(1);
-    /// Covers the discovery document and the key set.
+    /// The longest wait for a fetch. It allows for two requests: the discovery document and the key set.
     private static final Duration WAIT_MAX =
             ProviderClient.TIMEOUT.multipliedBy(2).plusSeconds(1);
 
@@ -43,7 +43,7 @@ final class KeySetCache implements IssuerKeys {
     private final Clock clock;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
     private volatile State state = new State(List.of(), Instant.EPOCH, Instant.EPOCH, false);
-    /// Guarded by this.
+    /// The running fetch, if any. Guarded by this object.
     private Optional<CountDownLatch> inFlight = Optional.empty();
 
     /// Fetches the key set, in bounded time.
@@ -84,7 +84,7 @@ final class KeySetCache implements IssuerKeys {
         return key;
     }
 
-    /// A clock that was set back must not keep old keys in use.
+    /// Uses the absolute difference, so that a clock that was set back does not keep old keys in use.
     private boolean isWithin(Duration age, Instant since) {
         return Duration.between(since, clock.instant()).abs().compareTo(age) < 0;
     }

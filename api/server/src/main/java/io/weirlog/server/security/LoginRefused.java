@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 public final class LoginRefused extends Exception {
     private static final long serialVersionUID = 1;
 
-    /// The reason for the failure.
     public enum Cause {
         /// The credentials are invalid.
         CREDENTIALS,

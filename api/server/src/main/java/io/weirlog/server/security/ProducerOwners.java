@@ -27,7 +27,7 @@ public final class ProducerOwners {
     private static final Layout ORDINARY = new Layout(20, 32);
     private static final Layout RECOVERED = new Layout(12, 37);
     private static final long TRANSACTIONS = 0;
-    /// Fits a UUID, 12 bytes in hexadecimal, and the three decimal numbers of the example in C++.
+    /// Matches random names: a UUID, 12 bytes in hexadecimal, or the three decimal numbers of the C++ example.
     private static final Pattern RANDOM = Pattern.compile("[0-9a-fA-F-]{24}");
 
     private record Layout(int markBits, int numberBits) {
@@ -79,7 +79,7 @@ public final class ProducerOwners {
     /// Whether the id is the client's, or has no owner.
     static boolean mayUse(ClientIdentity client, long producerId, boolean inTransaction) {
         if (producerId >= MetadataLimits.PRODUCER_IDS_END) {
-            return false; // The id of a name. Readers see it in the log, so only the name itself proves anything.
+            return false; // Such an id derives from a client id. Readers see it, so only that name proves ownership.
         }
         var layout = ORDINARY.prefix(producerId) == 1 ? ORDINARY : RECOVERED;
         if (layout.prefix(producerId) != 1) {

@@ -73,7 +73,7 @@ final class ProviderClient {
             var location = config.keys().location().isPresent() ? configured : discover(client);
             return IssuerKeys.parse(get(client, location), shown(location));
         } finally {
-            client.shutdownNow(); // Closing would wait for a response that drips.
+            client.shutdownNow(); // close() would wait for a response that arrives slowly.
         }
     }
 
@@ -84,7 +84,7 @@ final class ProviderClient {
         } catch (JoseException | RuntimeException e) {
             throw new IOException(configured + " does not hold a discovery document in JSON", e);
         }
-        // Section 4.3: otherwise one tenant of a provider could supply the keys of another.
+        // Discovery section 4.3 requires this check, or one tenant could supply the keys of another.
         var issuer = document.get("issuer");
         if (!config.issuer().equals(issuer)) {
             throw new IOException(configured + " names the issuer '" + shown(String.valueOf(issuer)) + "', but "
@@ -160,7 +160,7 @@ final class ProviderClient {
         return url.getPort() < 0 ? HTTPS_PORT : url.getPort();
     }
 
-    /// Keys that came without TLS could be forged.
+    /// Resolves a URL and requires HTTPS, because keys fetched without TLS could be forged.
     private static URI target(URI from, String reference) throws IOException {
         try {
             var url = from.resolve(new URI(reference));
@@ -179,7 +179,7 @@ final class ProviderClient {
         }
         var file = config.keys().tokenFile().get();
         var token = new String(read(file, "token.file"), StandardCharsets.US_ASCII).strip();
-        // The HTTP client would refuse it too, but with the token in its message.
+        // The HTTP client would refuse such a token too, but would leak it in the error message.
         if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw new IOException(file + " (" + config.keyPrefix() + "token.file) must hold one token in ASCII");
         }
@@ -211,7 +211,7 @@ final class ProviderClient {
         }
     }
 
-    /// The provider chooses these texts, and they go to the log.
+    /// Shortens and sanitizes text from the provider, because it goes to the log.
     private static String shown(Object text) {
         return SafeText.of(ServerProblems.shortened(text.toString()));
     }

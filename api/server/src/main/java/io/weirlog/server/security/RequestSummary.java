@@ -28,13 +28,13 @@ final class RequestSummary {
         this.bytesLeft = bytesMax;
     }
 
-    /// @param bytesMax after which lists end with "and N more". Other fields are few and short, and always included.
+    /// @param bytesMax the size after which lists end with "and N more". Other fields are short and never cut.
     static JsonObject of(Message message, int bytesMax) {
         var shown = message instanceof AlterSettingsRequest settings ? withoutForeignValues(settings) : message;
         return new RequestSummary(bytesMax).object(shown, 0);
     }
 
-    /// No run-time key holds a secret, but a refused one such as Kafka's `ssl.key.password` may.
+    /// Hides the values of keys that cannot be set at run time: one like Kafka's `ssl.key.password` may hold a secret.
     private static Message withoutForeignValues(AlterSettingsRequest request) {
         var shown = request.toBuilder();
         request.getSetMap().keySet().stream()

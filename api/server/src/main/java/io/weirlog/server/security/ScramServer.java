@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// waiting for the first message --"n,,n=ann,r=…"--> waiting for the final one --"c=biws,r=…,p=…"--> done
 /// any --anything else--> refused, for good
 /// ```
-/// Channel binding is not offered. A few hashes are all the work that a broker has with it.
+/// Channel binding is not offered. An exchange costs the broker only a few hashes.
 final class ScramServer implements Authenticator.ScramExchange {
     static final int MESSAGE_BYTES_MAX = 8 * 1024;
 
@@ -60,7 +60,7 @@ final class ScramServer implements Authenticator.ScramExchange {
             throw malformed();
         }
         var text = new String(message, StandardCharsets.UTF_8);
-        over = true; // Unless this message is as it should be.
+        over = true; // The exchange stays ended if this message is refused.
         var answer = former == null ? first(text) : last(former, text);
         over = former != null;
         return answer.getBytes(StandardCharsets.UTF_8);

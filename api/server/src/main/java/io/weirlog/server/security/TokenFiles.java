@@ -70,7 +70,7 @@ public final class TokenFiles implements AutoCloseable {
         return Stream.concat(admin.stream(), metrics.stream()).toList();
     }
 
-    /// One token in both files would make Prometheus a super user.
+    /// Returns whether both files hold the same token, which would make Prometheus a super user.
     private static boolean isShared(List<SecretBytes> hashes) {
         return hashes.size() == 2 && hashes.getFirst().equals(hashes.getLast());
     }
@@ -149,7 +149,7 @@ public final class TokenFiles implements AutoCloseable {
                 return hash; // A pipe delivers its token once.
             }
             if (hash.equals(NO_TOKEN) && Files.notExists(path)) {
-                return hash; // The start has logged this.
+                return hash; // The missing file was logged at startup.
             }
             try {
                 var read = read();

@@ -6,8 +6,8 @@ import com.google.re2j.Pattern;
 public final class TopicPatterns {
     private static final String SPECIAL = "\\.+*?()|[]{}^$";
 
-    /// Makes the character before it optional. Flags and empty quotations do not separate a repetition from that
-    /// character: `ab(?i)*` matches `a`.
+    /// Matches a quantifier that makes the preceding character optional. Flags and empty quotations do not separate it
+    /// from that character: `ab(?i)*` matches `a`.
     private static final Pattern OPTIONAL = Pattern.compile("(?:\\+|\\(\\?[a-zA-Z-]*\\)|\\\\Q\\\\E)*[*?{]");
 
     private TopicPatterns() {}

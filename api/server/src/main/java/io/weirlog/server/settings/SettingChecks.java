@@ -86,7 +86,7 @@ public final class SettingChecks {
         return List.copyOf(problems);
     }
 
-    /// Returns the present, and each time at which a value of this broker expires. No check concerns loggers.
+    /// Returns the current time, and each time at which a setting of this broker expires. Log levels need no check.
     private static long[] moments(NodeConfig started, List<SettingImage> settings, long nowMillis) {
         var expiries = settings.stream()
                 .filter(one -> one.appliesTo(started.nodeId()) && !one.key().startsWith(ConfigKeys.LOGGER_PREFIX))

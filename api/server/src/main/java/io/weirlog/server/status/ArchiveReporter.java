@@ -34,7 +34,7 @@ public final class ArchiveReporter implements AutoCloseable {
             .thenComparing(TopicArchiveStatus::getLag, Durations.comparator().reversed())
             .thenComparing(TopicArchiveStatus::getTopic);
 
-    /// Allows for the upload itself where intervals are short.
+    /// The extra time before an upload or checkpoint is overdue. With short intervals, the upload's duration matters.
     private static final long GRACE_MILLIS = 10_000;
 
     /// The age in intervals after which a checkpoint is overdue. It allows for two fallback brokers, each of which

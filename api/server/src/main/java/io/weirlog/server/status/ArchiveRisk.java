@@ -66,7 +66,7 @@ public final class ArchiveRisk {
             return;
         }
         try {
-            // A higher index may belong to another history.
+            // Ignore checkpoints beyond this broker's metadata index, because they may belong to another history.
             checkpoints.indexes(prefix.get()).stream()
                     .filter(index -> index <= image.index())
                     .max(Long::compare)

@@ -147,7 +147,7 @@ public final class BrokerObservations {
                         request.toBuilder().setCaller(identity.callerTo(broker)).build()));
     }
 
-    /// Starts moves between the data directories of one broker. Empty if that does not answer.
+    /// Starts moves between the data directories of one broker. The result is empty if it does not answer.
     public CompletableFuture<Optional<MoveReplicasResponse>> move(
             MetadataImage image, BrokerId broker, List<ReplicaDirectory> replicas) {
         var request = MoveReplicasRequest.newBuilder()

@@ -13,15 +13,15 @@ import java.util.Map;
 /// A broker's report on its own state.
 ///
 /// @param logs the logs of the requested partitions that the broker hosts and has open
-/// @param fullDirectories take no appends because of `disk.reserve`
-/// @param failedDirectories are out of service, each with the reason
+/// @param fullDirectories the directories that take no appends because of `disk.reserve`
+/// @param failedDirectories the directories that are out of service, each with the reason
 /// @param loadingGroupPartitions the number of `__offsets` partitions whose groups the broker cannot serve yet
 /// @param loadingSince how long ago the first of these partitions began to load
 /// @param directoriesSince when each directory became full or failed, keyed by its entry in those lists; some may be
 ///     missing
 /// @param replicas the states of the partitions asked for, and of some others that are out of service there, or whose
 ///     appends are slow
-/// @param advice for some of the failed directories
+/// @param advice the remedies for some of the failed directories
 public record BrokerReport(
         BrokerId broker,
         Map<TopicPartition, LogEnd> logs,

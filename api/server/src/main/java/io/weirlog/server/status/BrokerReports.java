@@ -90,7 +90,7 @@ public final class BrokerReports {
 
     /// Queries all unfenced brokers and completes within five seconds.
     ///
-    /// @param logs at most [#LOGS_MAX] are asked for
+    /// @param logs the partitions to report on; only the first [#LOGS_MAX] are requested
     public CompletableFuture<Answers> ask(MetadataImage image, Collection<TopicPartition> logs) {
         var asked = logs.stream().limit(LOGS_MAX).toList();
         return fanOut.ask(

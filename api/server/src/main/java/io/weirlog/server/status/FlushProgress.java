@@ -21,7 +21,7 @@ final class FlushProgress {
     private final Map<TopicPartition, String> givenUp = new LinkedHashMap<>();
 
     private static final class Wait {
-        /// The lowest reported end: later records do not prolong the flush, and a new leader may lack uncommitted ones.
+        /// The lowest reported end offset. Later appends and records lost in an election must not prolong the flush.
         long end = Long.MAX_VALUE;
 
         Optional<Offset> archiveEnd = Optional.empty();

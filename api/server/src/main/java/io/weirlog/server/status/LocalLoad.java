@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /// Measures this broker's disks, replicas, traffic and latency for rebalancing. Thread-safe.
 public final class LocalLoad implements AutoCloseable {
     private static final int SAMPLE_SECONDS = 5;
-    /// The weight of a sample in the moving average, which so covers about a minute.
+    /// The weight of a sample in the moving average. With it, the average covers about a minute.
     private static final double SAMPLE_WEIGHT = SAMPLE_SECONDS / 60.0;
 
     private final ReplicaManager partitions;

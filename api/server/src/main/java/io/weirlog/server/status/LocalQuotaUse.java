@@ -63,7 +63,7 @@ public final class LocalQuotaUse {
                         .filter(topic -> limit.topics().includes(topic.getKey()))
                         .mapToLong(Map.Entry::getValue)
                         .sum();
-                // In a large cluster a broker leads partitions of only some prefixes.
+                // Omit zeros, because in a large cluster a broker leads partitions of only some prefixes.
                 if (bytes > 0) {
                     response.putStoredBytes(limit.topics().prefix(), bytes);
                 }
@@ -102,7 +102,7 @@ public final class LocalQuotaUse {
                 .view(id)
                 .map(view -> switch (view) {
                     case PartitionView.Leading leading -> leading.log().sizeBytes();
-                    // The metadata reach this class before the partition changes its role.
+                    // The metadata may name this broker as leader while its replica is still following.
                     case PartitionView.Following following -> following.log().sizeBytes();
                     case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> 0L;
                 })

@@ -43,7 +43,7 @@ public record LogProbes(NodeIdentity identity, BrokerFanOut brokers) {
         probed.forEach((id, logs) -> {
             var first = ends.getOrDefault(id, Map.of());
             logs.keySet().retainAll(first.keySet());
-            // A leader's log may have grown since the first round.
+            // Keep the end offsets of the first round, because a leader's log may have grown since.
             first.forEach((broker, log) ->
                     logs.computeIfPresent(broker, (_, second) -> new LogReview.Log(log.end(), second.checksums())));
         });
@@ -107,7 +107,7 @@ public record LogProbes(NodeIdentity identity, BrokerFanOut brokers) {
         return response.build();
     }
 
-    /// A replica that has not yet heard that its partition is stopped may still append.
+    /// Returns whether the replica is in this epoch. Until it learns that its partition is stopped, it may append.
     private static boolean isInEpoch(PartitionView view, int epoch) {
         return (view instanceof PartitionView.Leading leading && leading.epoch().value() == epoch)
                 || (view instanceof PartitionView.Following following
@@ -135,7 +135,7 @@ public record LogProbes(NodeIdentity identity, BrokerFanOut brokers) {
         boolean isCompacted = batch.baseOffset() >= end
                 || batch.recordCount() != batch.lastOffsetDelta() + 1
                 || batch.hasDeleteHorizon();
-        // The CRC leaves out the offset and the epoch.
+        // Mix in the offset and the epoch, which the CRC does not cover.
         return isCompacted
                 ? OptionalLong.empty()
                 : OptionalLong.of((batch.crc() << 32) ^ (31 * batch.baseOffset() + batch.leaderEpoch()));

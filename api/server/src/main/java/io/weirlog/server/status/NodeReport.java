@@ -7,7 +7,7 @@ import java.util.Optional;
 /// The facts that every node reports about itself, whatever its roles.
 ///
 /// @param tlsMode empty for versions before 0.3.0, which have no transitional modes
-/// @param plaintextConnections that are open in a transitional mode, by listener
+/// @param plaintextConnections the number of connections without TLS in a transitional mode, by listener
 /// @param consoleUrl empty without a console
 /// @param authMode the value of `auth.mode`; empty for versions before 0.4.0
 /// @param plaintextHttp whether `http.port` is open without `http.tls`

@@ -62,7 +62,7 @@ public record ReplicaDownloads(
                     .setTopicId(Uuids.bytes(topic))
                     .setMetadataIndex(image.index())
                     .build();
-            // An earlier answer may explain a refusal, but must not permit the change.
+            // Forget earlier "complete" answers: a stale answer may explain a refusal, but never allow a change.
             answers.values().removeIf(ReplicaDownloads::isComplete);
             answers.putAll(polling.await(fanOut.ask(
                     image,

@@ -92,7 +92,6 @@ public final class ReplicaReporter {
         };
     }
 
-    /// The data directory that the log is in.
     static String folder(PartitionLog log) {
         return Optional.ofNullable(log.directory().getParent())
                 .orElse(log.directory())

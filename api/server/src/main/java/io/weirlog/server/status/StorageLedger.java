@@ -33,8 +33,7 @@ final class StorageLedger {
 
     /// Returns the use of each limit, in the order of `limits`.
     ///
-    /// @param inService a silent broker keeps its last report while it is in service; then others lead its
-    ///     partitions
+    /// @param inService selects the brokers whose last report still counts; the others no longer lead partitions
     List<TopicQuotaUse> settle(List<TopicLimit> limits, Predicate<BrokerId> inService, long nowNanos) {
         reports.keySet().removeIf(broker -> limits.isEmpty() || !inService.test(broker));
         boolean consistent = reports.values().stream()

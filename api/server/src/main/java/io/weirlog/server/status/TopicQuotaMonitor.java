@@ -37,7 +37,7 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
     /// A slow broker must not delay the reports of the others. Its answer counts in the next round.
     private static final long ANSWER_WAIT_MILLIS = 500;
 
-    /// Downloads from the archive leave the rest of a quota to writers.
+    /// Downloads from the archive may fill this fraction of a quota. The rest is left to producers.
     private static final double DOWNLOAD_SHARE_MAX = 0.8;
 
     private final Supplier<MetadataImage> metadata;

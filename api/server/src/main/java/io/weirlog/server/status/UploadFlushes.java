@@ -67,7 +67,7 @@ public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFan
             image.partition(id).flatMap(PartitionImage::leader).ifPresent(leader -> leaders.put(log, leader));
         }
         var reports = new HashMap<LogRef, FlushedLog>();
-        // A deposed leader may answer too, with an outdated end.
+        // Use only the current leader's answer, because a deposed leader may report an outdated end offset.
         polling.await(ask(leaders::containsValue, request.build()))
                 .forEach((broker, answer) -> answer.getLogsList().stream()
                         .filter(log -> broker.equals(leaders.get(log.getLog())))
@@ -82,7 +82,7 @@ public record UploadFlushes(NodeIdentity identity, TopicLookup topics, BrokerFan
         }
     }
 
-    /// Another attempt of the same deletion may have finished meanwhile.
+    /// Also searches the deleted topics, because another attempt may have deleted the topic during this flush.
     private static Optional<ArchiveHead> head(MetadataImage image, TopicPartition id) {
         return image.topic(id.topicId())
                 .or(() -> image.state().archives().deleted().reversed().stream()

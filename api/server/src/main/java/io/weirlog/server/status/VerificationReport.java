@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 record VerificationReport(ArchiveConfig config, Supplier<List<ArchiveHealth>> partitions) {
     private static final int LOSSES_MAX = 3;
 
-    /// Allows for the comparison itself where intervals are short.
+    /// The extra time before a verification is overdue. With short intervals, its own duration matters.
     private static final long GRACE_MILLIS = 10_000;
 
     void measure(MeterSet meters) {

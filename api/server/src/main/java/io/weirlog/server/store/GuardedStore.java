@@ -36,7 +36,7 @@ public record GuardedStore(ObjectStore store, ClusterMarker marker, Owner owner,
     public void delete(String key) throws IOException {
         requireOwner();
         if (UPLOAD.matcher(key).lookingAt() && !marker.allowsExpiry(key.substring(0, key.indexOf('/')))) {
-            // An expiry that began earlier would delete the other history's checkpoints.
+            // A deletion that began before the move or recovery would remove another history's checkpoints.
             throw new StoreException(
                     StoreException.Kind.RETRIABLE, "the cluster has moved to another folder, or a recovery has opened");
         }

@@ -117,7 +117,7 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
         return keeps;
     }
 
-    /// Returns some of the notes that `own` replaces, or whose brokers have left. Writers wait for their deletion.
+    /// Returns a few notes that `own` replaces or whose brokers have left. Deleting more would delay uploads.
     public List<Writer> outdated(Writer own, MetadataImage image) {
         return writers.stream()
                 .filter(note -> note.broker.equals(own.broker)

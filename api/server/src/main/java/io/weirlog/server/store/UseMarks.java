@@ -32,7 +32,7 @@ public record UseMarks(ObjectStore store, String folder) {
         return users.stream().sorted().toList();
     }
 
-    /// The mark protects at least as much as the existing ones, because the user may have restored from their clusters.
+    /// Writes a mark that protects at least as much as the others: `user` may have restored from their clusters.
     public void put(String user, long versionsEnd) throws IOException {
         var content = content(
                 probe(List.of()).values().stream().reduce(Math.max(versionsEnd, versionsEnd(List.of())), Math::max));
@@ -98,7 +98,7 @@ public record UseMarks(ObjectStore store, String folder) {
         return found;
     }
 
-    /// The store may have foreign folders, which brokers may not read.
+    /// Treats a refused read as a missing copy, because the store may have foreign folders that brokers cannot read.
     private long readCopy(String user) throws IOException {
         try {
             return read(copyKey(user), 0);

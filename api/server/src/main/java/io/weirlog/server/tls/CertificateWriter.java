@@ -100,7 +100,7 @@ final class CertificateWriter {
     private static byte[] body(Request request, Issuer issuer) {
         var serial = new byte[SERIAL_BYTES];
         RANDOM.nextBytes(serial);
-        serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, and of full length.
+        serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // This makes it positive and of full length.
         return Der.sequence(
                 Der.explicit(0, Der.integer(new byte[] {2})),
                 Der.integer(serial),

@@ -31,7 +31,6 @@ public final class DevelopmentCa {
         this.key = key;
     }
 
-    /// A certificate and its private key.
     public record Issued(X509Certificate certificate, PrivateKey key) {
         public String certificatePem() {
             return pem(certificate);

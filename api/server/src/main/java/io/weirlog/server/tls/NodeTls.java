@@ -77,7 +77,6 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    /// Returns an instance with TLS disabled.
     public static NodeTls off(MeterRegistry meters) {
         return new NodeTls(new RefusedConnections(meters), Optional.empty(), meters);
     }

@@ -92,7 +92,7 @@ final class PortPolicy implements PortAdmission {
         }
     }
 
-    /// Logs a client whose TLS handshake named no protocol, as that of Kafka's clients.
+    /// Logs a client whose TLS handshake named no protocol (ALPN), which is typical of Kafka's clients.
     void namedNoProtocol(SocketAddress peer) {
         refusals.wrongPort(
                 port, host(peer), "it does not offer gRPC, and may speak Kafka's protocol: " + USE_KAFKA_PORT);

@@ -27,7 +27,7 @@ final class RecentPeers {
     synchronized boolean isNew(String key, long nowNanos) {
         var last = logged.get(key);
         if (last == null && logged.size() == PEERS_MAX) {
-            // Evicting a recent peer would let a larger fleet log every attempt.
+            // Wait for the oldest entry to expire. Evicting it sooner would let many peers log every attempt.
             last = logged.values().iterator().next();
         }
         if (last != null && nowNanos - last < quietNanos) {

@@ -77,7 +77,7 @@ public record ArchiveWaits(
         return problem;
     }
 
-    /// Another request may have deleted the topic during the upload, and a new topic may have its name by now.
+    /// Refuses to delete a new topic that took the name after another request deleted the old one during the upload.
     static void refuseSuccessor(MetadataImage image, MetadataCommand command, TopicImage flushed) {
         var successor = image.topic(flushed.name()).map(TopicImage::id).filter(id -> !id.equals(flushed.id()));
         if (successor.isPresent() && deletes(image, command, successor.get())) {
@@ -135,7 +135,7 @@ public record ArchiveWaits(
                         + " local.retention.bytes=0 to it to give these records up")));
     }
 
-    /// Leaves most of the deadline for the change.
+    /// Returns how long to wait for the archive, leaving most of the call's deadline for the change itself.
     private static Duration time(Context call) {
         var deadline = call.getDeadline();
         long millisMax = ArchiveWaitLimit.cap(WAIT_MILLIS_MAX, call);

@@ -125,7 +125,7 @@ public final class PendingSwitchOffs implements MetadataListener {
                                 .isPresent());
     }
 
-    /// The next check repeats a proposal that fails.
+    /// Proposes the end of the archive. If the proposal fails, the next check repeats it.
     private void complete(TopicImage checked, Duration time) {
         boolean isDone = metadata.propose(SwitchOffRules.completion(new RequestId(UUID.randomUUID()), checked))
                 .handle((reply, _) -> reply instanceof MetadataReply.Done)

@@ -42,7 +42,7 @@ public final class AtomicWrites {
         this.shared = new WriteAttempt.Dependencies(topics, calls, new WriteAdmission(), relay.timers(), executor);
     }
 
-    /// Fails with a [ProblemException].
+    /// Runs one attempt at the write. The future fails with a [ProblemException].
     ///
     /// @param begun called once before anything is written, or the request has failed
     public CompletableFuture<WriteResponse> write(WritePlan plan, Logs logs, Runnable begun) {

@@ -8,7 +8,7 @@ import io.weirlog.server.request.RequestOrigin;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The memory that the current client's request takes until its appends have their own. Thread-safe.
+/// Reserves request memory for the current client's request, until its appends have reserved their own. Thread-safe.
 public final class HeldRequest {
     private final Optional<ClientIdentity> client =
             Optional.of(RequestOrigin.current().client());

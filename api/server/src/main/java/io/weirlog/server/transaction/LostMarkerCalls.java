@@ -97,8 +97,8 @@ public final class LostMarkerCalls implements LostMarkers.Calls {
                         : ProblemException.failed(noLeader(partition.get())));
     }
 
-    /// Empty unless this broker is sure to lead the partition. A deposed leader would miss an open transaction,
-    /// or show one that has ended and get its producer fenced.
+    /// Returns the partition's producers, or empty unless this broker's leadership is confirmed. A deposed leader would
+    /// miss an open transaction, or show one that has ended and get its producer fenced.
     private CompletableFuture<Optional<List<ProducerTable.Entry>>> producers(TopicPartition partition) {
         var view = partitions.view(partition).orElseGet(PartitionView.Opening::new);
         if (!(view instanceof PartitionView.Leading led)) {

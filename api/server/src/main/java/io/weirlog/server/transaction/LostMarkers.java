@@ -124,7 +124,7 @@ public final class LostMarkers {
                     .thenComposeAsync(_ -> confirmAborted(open), executor);
         }
 
-        /// Also fails if the other marker came just after the abort: the leader does not report the order.
+        /// Fails if another marker was written, even just after the abort: the leader does not report their order.
         private CompletableFuture<Void> confirmAborted(FindOpenTransactionResponse open) {
             return calls.find(partition, producerId)
                     .thenCompose(now -> now.getLastTransactionNumber() == open.getLastTransactionNumber()

@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class MarkerWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerWriter.class);
 
-    /// The maximum number of markers in one request.
     static final int MARKERS_MAX = 1_000;
     private static final Backoff BACKOFF = new Backoff(20, 1_000);
     /// After this many attempts the coordinator learns which partitions lack the marker.
@@ -88,7 +87,7 @@ public final class MarkerWriter {
                 this.left = new TreeSet<>(what.partitions());
             }
 
-            /// Returns whether this was the last one.
+            /// Records the partition's marker, and returns whether it was the last one missing.
             synchronized boolean written(TopicPartition partition) {
                 return left.remove(partition) && left.isEmpty();
             }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Sends markers to the leaders in the current metadata: directly to this broker, or in one call to each other broker.
 public final class RelayedMarkers implements MarkerLeaders {
-    /// A partition that takes longer has no quorum, and is asked again.
+    /// The timeout of a marker. A partition that takes longer has no quorum, and the marker is retried.
     public static final int WAIT_MILLIS_MAX = 1_000;
     /// The allowance for the network round trip.
     private static final int TRAVEL_MILLIS = 500;

@@ -10,7 +10,7 @@ import io.weirlog.v1.JobReceipts;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Writes through this broker's services, which bring everything to its leader.
+/// Writes through this broker's services, which route each request to its partition's leader.
 public record ServiceLogs(
         Function<AppendRequest, CompletableFuture<AppendResponse>> appends, GroupPort groups, Receipts queues)
         implements AtomicWrites.Logs {

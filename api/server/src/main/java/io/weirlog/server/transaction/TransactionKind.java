@@ -48,7 +48,7 @@ public final class TransactionKind implements CoordinatorKind<TransactionRequest
         return new TransactionMachineAdapter(new TransactionMachine(config, memory), producerIds);
     }
 
-    /// Only the partitions of transactions in progress are pooled. Ids and answers spread evenly by their hashes.
+    /// Only open transactions' partition lists share this pool. Ids and stored answers spread evenly by their hashes.
     @Override
     public long memoryBytes() {
         return config.partitionBytesMax() * topic().partitions();
@@ -96,7 +96,7 @@ public final class TransactionKind implements CoordinatorKind<TransactionRequest
                     TransactionRequest.Abort _,
                     TransactionRequest.Delete _,
                     TransactionRequest.Release _ -> true;
-            // The marker writer never repeats these requests.
+            // These requests must not be refused for lack of replicas, because the marker writer never repeats its own.
             case TransactionRequest.TakeEndings _,
                     TransactionRequest.MarkersWritten _,
                     TransactionRequest.MarkersOverdue _,

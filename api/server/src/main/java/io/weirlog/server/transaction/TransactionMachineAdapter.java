@@ -73,7 +73,7 @@ final class TransactionMachineAdapter implements CoordinatorMachine<TransactionR
         return decision(decided);
     }
 
-    /// Kafka's answers have no message, so only the log can name the user for its clients.
+    /// Logs that a user's share is full. Kafka's responses carry no message, so only the log can name that user.
     private void logFullShare(TransactionResult decided, long nowMillis) {
         for (var answer : decided.replies()) {
             if (nowMillis >= quietUntilMillis

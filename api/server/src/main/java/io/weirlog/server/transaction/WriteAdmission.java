@@ -15,12 +15,12 @@ import java.util.concurrent.ConcurrentMap;
 /// A Write that has begun keeps one of its coordinator's producers until all its partitions have the marker. Without
 /// this check the Writes to one unavailable partition would take them all. Thread-safe.
 final class WriteAdmission {
-    /// Writes at this broker that wait for one partition. This covers faults that the metadata do not show.
+    /// The most Writes at this broker that may wait for one partition. It covers faults that the metadata do not show.
     static final int WAITING_MAX = 512;
 
     private final ConcurrentMap<TopicPartition, Integer> waiting = new ConcurrentHashMap<>();
 
-    /// Empty if the Write may begin.
+    /// Returns why the Write must not begin, or empty if it may.
     Optional<Problem> refusal(Collection<TopicPartition> partitions, MetadataImage image) {
         return partitions.stream().flatMap(id -> refusal(id, image).stream()).findFirst();
     }
@@ -29,7 +29,7 @@ final class WriteAdmission {
         var topic = image.topic(id.topicId());
         var partition = image.partition(id);
         if (topic.isEmpty() || partition.isEmpty()) {
-            return Optional.empty(); // It was deleted just now, which the coordinator reports.
+            return Optional.empty(); // The partition was just deleted, which the coordinator reports.
         }
         var name = topic.get().name();
         if (partition.get().leader().isEmpty()) {

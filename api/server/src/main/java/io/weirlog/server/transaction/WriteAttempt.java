@@ -113,7 +113,7 @@ final class WriteAttempt {
                         executor);
     }
 
-    /// An attempt whose client is gone must not begin: it would abort the one that the client waits for.
+    /// Makes the request a mere lookup if the call was cancelled, because beginning would abort the client's retry.
     private BeginWriteRequest wanted(BeginWriteRequest begin) {
         return call.isCancelled() ? begin.toBuilder().setFindOnly(true).build() : begin;
     }

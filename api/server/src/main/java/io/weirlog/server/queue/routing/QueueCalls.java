@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Brings calls to the coordinator of their queue. A cluster without `__queues` has no queue, and only the creation of
-/// one creates that topic. Thread-safe.
+/// Routes calls to the coordinator of their queue. A cluster without `__queues` has no queues, and only creating a
+/// queue creates that topic. Thread-safe.
 public final class QueueCalls implements AutoCloseable {
-    /// Covers the election of a new coordinator.
+    /// How long a call looks for the coordinator. This is enough for the election of a new one.
     static final long SEARCH_MILLIS = 10_000;
 
     private final TopicLookup topics;

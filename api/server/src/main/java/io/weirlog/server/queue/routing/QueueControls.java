@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/// Brings an operator's actions to the coordinator of their queue.
+/// Routes an operator's actions to the coordinator of their queue.
 public final class QueueControls {
     private final TopicLookup topics;
     private final QueueCalls calls;
@@ -49,7 +49,7 @@ public final class QueueControls {
         var rights = CallRights.current();
         var caller = LetterCodec.value(
                 LetterRights.configurer(RequestOrigin.current().client()));
-        // A pause must not depend on the controllers, so they are asked only before a refusal.
+        // Pausing must work without the controllers, so refresh the metadata only if the feature level seems too low.
         CompletableFuture<?> level = Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())
                 ? CompletableFuture.completedFuture(true)
                 : topics.newest().thenRun(() -> requireLevel(topics.image()));
@@ -95,7 +95,7 @@ public final class QueueControls {
                         .forEach(one -> ProblemException.throwIfPresent(rights.readRefusal(one.getTopic()))));
     }
 
-    /// Refuses an offset beyond the log, because its drop would hit a future job.
+    /// Resolves a job's position. An offset beyond the log end is refused, because dropping it would drop a future job.
     private CompletableFuture<JobOffset> find(String name, QueuePosition job) {
         var where =
                 "partition %d of topic '%s'".formatted(job.getPartition(), ServerProblems.shortened(job.getTopic()));

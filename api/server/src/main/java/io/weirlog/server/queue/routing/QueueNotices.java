@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class QueueNotices {
     private static final int QUEUES_MAX = 5000;
     private static final int NAMED_MAX = 10;
-    /// A health report must come while coordinators are down, and it names that problem by itself.
+    /// The timeout is short, because a health report must arrive while coordinators are down. It reports them anyway.
     static final long LISTING_SECONDS_MAX = 2;
 
     private static final String REMEDY = "To keep them, set --dead-topic with weirlog queue alter";

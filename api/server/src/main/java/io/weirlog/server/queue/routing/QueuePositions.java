@@ -90,7 +90,7 @@ public final class QueuePositions {
                 .toList();
         return find(queries, SettingsMessages.isolation(after))
                 .thenApply(found -> found.stream()
-                        // Without a leader the offset is 0. It is sent only where the queue's start would skip records.
+                        // A failed lookup gives offset 0. Keep it only if the configured start would skip records.
                         .filter(one -> !one.listed().hasProblem()
                                 || !one.query().getPosition().equals(start))
                         .map(Found::offset)
@@ -138,7 +138,7 @@ public final class QueuePositions {
         });
     }
 
-    /// Marks the seek of a restore, which skips only finished jobs and brings back where the queue began.
+    /// Marks a seek that a restore makes. It skips only finished jobs, and restores the queue's first offsets.
     void markRestore(List<QueueSeek> seeks, ChangeQueueRequest.Builder change) {
         var image = topics.image();
         if (Feature.QUEUE_CONTROLS.isIn(image.featureLevel())

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /// Warns of topics that grow without limit, because their `retention.queue` frees nothing.
 public final class RetentionNotices {
-    /// Each queue costs a call to its coordinator.
+    /// The most queues that are checked, because each costs a call to its coordinator.
     private static final int QUEUES_MAX = 256;
 
     private final MetadataImage image;

@@ -43,7 +43,7 @@ final class RoutedTake implements Queues.Taking {
                 .thenApply(LeaseMessages::decodeTaken);
     }
 
-    /// Repeats a take that found no room to wait, so that its settlements count.
+    /// Retries a take without its wait if it was refused as overloaded, so that its settlements are still applied.
     private CompletableFuture<LeaseRangesResponse> withoutWait(LeaseRangesRequest message, Throwable failure) {
         return message.getSettlementsCount() > 0
                         && message.getWaitMillis() > 0

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class SettingsMessages {
     private SettingsMessages() {}
 
-    /// Refuses what [#apply] cannot express.
+    /// Refuses the changes that [#apply] cannot represent.
     static void check(AlterQueueRequest change) {
         var settings = change.getSettings();
         if (settings.getStart().hasOffset()) {
@@ -117,7 +117,7 @@ public final class SettingsMessages {
         var settings = io.weirlog.v1.QueueSettings.newBuilder().setMaxCrashes(patient.crashesMax());
 
         if (!namesBackoff(given)) {
-            // A released program that chose its backoff expects five attempts.
+            // Programs written for earlier releases expect five attempts if they set their own backoff.
             settings.setMaxAttempts(patient.attemptsMax())
                     .setMaxBackoff(ProtoTimes.duration(patient.backoffMillisMax()))
                     .setJitter(patient.jitter());
@@ -125,8 +125,8 @@ public final class SettingsMessages {
         return creation.toBuilder().setSettings(settings.mergeFrom(given)).build();
     }
 
-    /// Takes back the untouched defaults of [#withPatience]. A released program that sets the attempts later expects
-    /// to get them all, also by letting leases expire, and over the released span of time.
+    /// Reverts the unchanged defaults of [#withPatience]. A program written for an earlier release that later sets the
+    /// attempts expects to get them all, even if leases expire, and with that release's backoff.
     private static QueueSettings withoutPatience(QueueSettings settings) {
         var patient = QueueSettings.PATIENT;
         var released = QueueSettings.DEFAULT;
