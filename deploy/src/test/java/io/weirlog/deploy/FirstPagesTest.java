@@ -35,7 +35,7 @@ class FirstPagesTest {
             commands.addAll(Repository.shellCommands(page));
         }
         assertTrue(commands.remove("sudo /opt/weirlog-OLDER/install"), "TarballTest runs it");
-        // These need systemd or Kubernetes, and no test runs them.
+        // These need systemd or Kubernetes. SystemdTest checks the unit's name, and ChartTest renders the upgrade.
         commands.removeIf(command -> command.matches("(sudo systemctl|helm|kubectl) .*"));
         assertTrue(commands.size() > 15, commands::toString);
         // Other programs could change the machine that runs this test.

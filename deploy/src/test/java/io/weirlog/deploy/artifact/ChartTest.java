@@ -189,6 +189,16 @@ class ChartTest {
     }
 
     @Test
+    void theDocumentedUpgradeChangesTheImage() {
+        var value = Documents.match(
+                "`helm upgrade weirlog deploy/helm/weirlog --reuse-values --set (\\S+)`",
+                Documents.text(Repository.ROOT.resolve("docs/upgrading.md")));
+        var images = Documents.matches("^ +image: (.*)$", Chart.text(value.replace("VERSION", "9.8.7")));
+        assertFalse(images.isEmpty());
+        images.forEach(image -> assertTrue(image.contains(":9.8.7"), image));
+    }
+
+    @Test
     void thePageNamesValuesThatAreThere() {
         var page = Documents.text(Repository.ROOT.resolve("docs/kubernetes.md"));
         var named = new TreeSet<>(Documents.matches("`([a-z]\\w*(?:\\.\\w+)+)(?:=[^`]*)?`", page));

@@ -39,6 +39,14 @@ class SystemdTest {
     }
 
     @Test
+    void theDocumentedUpgradeNamesTheShippedUnit() {
+        var page = Documents.text(Repository.ROOT.resolve("docs/upgrading.md"));
+        var names = Documents.matches("`sudo systemctl (?:stop|start) (\\S+)`", page);
+        assertEquals(2, names.size());
+        names.forEach(name -> assertTrue(Files.exists(FOLDER.resolve(name + ".service")), name));
+    }
+
+    @Test
     void theConfigurationIsThatOfANode() {
         var config = Settings.valid(Optional.of(FOLDER.resolve("weirlog.yaml")), Map.of());
         assertEquals(Path.of("/var/lib", setting("StateDirectory")), config.dataDir());
