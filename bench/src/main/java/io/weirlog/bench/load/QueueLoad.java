@@ -133,7 +133,7 @@ public final class QueueLoad extends Benchmark {
                 print(
                         "3 workers, 500 jobs at a time, six partitions",
                         rates(contenders, sized(BATCHES)),
-                        new Goals().atLeast(1.3, RATE, PAGE_CACHE).atLeast(1, RATE, KAFKA_PORT));
+                        new Goals().atLeast(1.5, RATE, PAGE_CACHE).atLeast(1, RATE, KAFKA_PORT));
             case LATENCY ->
                 print(
                         "From producer to worker at 200/s",
