@@ -61,7 +61,7 @@ final class DirectReads {
     /// Whether Java or the kernel refused an unaligned read. Neither has a distinct exception type for that.
     private static boolean isRefusal(IOException failure) {
         var message = String.valueOf(failure.getMessage());
-        return message.contains("block size") || message.contains("Invalid argument");
+        return message.contains("block size") || SystemErrors.INVALID_ARGUMENT.isIn(message);
     }
 
     private static boolean fallBack(Path file, Exception reason) {

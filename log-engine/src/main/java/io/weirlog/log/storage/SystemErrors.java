@@ -26,6 +26,8 @@ final class SystemErrors {
             new SystemErrors(Set.of("No space left on device", "Disk quota exceeded"), 28, isLinux() ? 122 : 69);
     /// EMFILE, ENFILE.
     static final SystemErrors NO_MORE_FILES = new SystemErrors(Set.of("Too many open files"), 24, 23);
+    /// EINVAL.
+    static final SystemErrors INVALID_ARGUMENT = new SystemErrors(Set.of("Invalid argument"), 22);
 
     private final Set<String> texts;
 
