@@ -67,7 +67,7 @@ public final class Transactions {
     }
 
     /// Aborts the open transaction of a producer that does not end it itself. If the producer is alive, its next call
-    /// fails, and it can begin another one.
+    /// fails, and it can begin a new transaction.
     ///
     /// @throws WeirlogException `UNKNOWN_TRANSACTIONAL_ID`, or `TRANSACTION_NOT_OPEN`
     public void abort(String transactionalId) {

@@ -23,15 +23,15 @@ import java.util.function.Consumer;
 /// later batches queue behind it:
 ///
 /// ```
-/// held -> asked -> open: all of that epoch are appended
-///   ^       |  --> not open, or fenced: all of that epoch are refused
+/// held -> asked -> open: the held batches of that producer epoch are appended
+///   ^       |  --> not open, or fenced: those batches are refused
 ///   |       |
-///   +-------+ nobody could tell; or a marker has come meanwhile that may have ended the transaction after the answer
+///   +-------+ the gate gave no definite answer, or a marker has arrived that may have ended the transaction since
 /// ```
 ///
 /// A batch of an open transaction waits in the same way if its [InTransaction.Gate#claim] is not the confirmed one.
 ///
-/// On the owner's thread.
+/// Only the partition's owner may call this class.
 public final class LeaderTransactions {
     private static final int HELD_MAX = 10_000;
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);

@@ -39,7 +39,7 @@ final class DiskMoveCommand extends ClientCommand {
                 throw new CommandFailed("partitions count from 0, so " + number + " is not valid");
             }
             var partition = new PartitionRef(topic, number);
-            // A move that is not listed is done, or was forgotten in a restart.
+            // An unlisted move is requested again: it has either finished or been lost in a restart.
             DiskWait.Remainder remainder = disks -> disks.stream()
                     .flatMap(disk -> disk.moves().stream())
                     .filter(move -> move.partition().equals(partition))

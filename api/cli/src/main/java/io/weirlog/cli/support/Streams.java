@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 /// @param err errors and progress, flushed with every line
 /// @param terminal whether `err` is a terminal, so that progress bars make sense
 /// @param shown whether `out` is a terminal, so that untrusted bytes must be escaped
-/// @param typed whether `in` is a terminal at which a person has typed this command. A script inherits its terminal
+/// @param typed whether a person typed this command at the terminal `in`; false if a script started it
 public record Streams(
         InputStream in, ResultStream out, PrintStream err, boolean terminal, boolean shown, boolean typed) {
     /// The launcher sets these properties, because the JVM cannot detect whether a single stream is a terminal.
