@@ -82,13 +82,12 @@ class ControllerDrillsTest extends DrillBase {
         var state = nodes.node(3).client().controllers().hash();
         assertContains(
                 operator.run("metadata hash weirlog-data", DATA, dataDir(3), "120000", state.index()), state.hash());
-        nodes.stop(3);
-        assertContains(operator.run("metadata dump", DATA, dataDir(3)), ORDERS);
+        var logged = stopThirdWithATopicInItsLog();
         assertContains(operator.run("metadata export", DATA, dataDir(3)), ORDERS);
         var metadata = dataDir(3).resolve("metadata");
         for (var file : find(metadata, "log_*")) {
-            if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("steady")) {
-                damage(file, "steady");
+            if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(logged)) {
+                damage(file, logged);
             }
         }
 
@@ -103,6 +102,20 @@ class ControllerDrillsTest extends DrillBase {
         started.join();
 
         assertThirdVotes();
+    }
+
+    /// An election closes the log's segment, which the snapshot at a stop then deletes. So this may take several stops.
+    private String stopThirdWithATopicInItsLog() throws Exception {
+        for (int attempt = 0; attempt < 5; attempt++) {
+            var topic = "logged-" + attempt;
+            topics.create(topic, Map.of(), 1);
+            nodes.stop(3);
+            if (operator.run("metadata dump", DATA, dataDir(3)).contains(topic)) {
+                return topic;
+            }
+            launch(3).join();
+        }
+        throw new AssertionError("no dump shows the topic that was created last");
     }
 
     @Test
