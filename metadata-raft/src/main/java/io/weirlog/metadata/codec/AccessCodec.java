@@ -15,7 +15,6 @@ import io.weirlog.storage.v1.ChangeOwnPasswordRecord;
 import io.weirlog.storage.v1.CreateOwnTokenRecord;
 import io.weirlog.storage.v1.RevokeOwnTokenRecord;
 import io.weirlog.storage.v1.RuleChangesRecord;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
@@ -137,11 +136,7 @@ final class AccessCodec {
     }
 
     static List<AccessRule> rules(List<AccessRuleRecord> records) throws MalformedRecordException {
-        var rules = new ArrayList<AccessRule>(records.size());
-        for (var record : records) {
-            rules.add(AccessRecords.rule(record));
-        }
-        return rules;
+        return Fields.list(records, AccessRecords::rule);
     }
 
     static AccessChangedEventRecord encoded(AccessEvent event) {

@@ -19,7 +19,6 @@ import io.weirlog.storage.v1.HeadChangeRecord;
 import io.weirlog.storage.v1.RestoreTopicRecord;
 import io.weirlog.storage.v1.SnapshotRecord;
 import io.weirlog.storage.v1.TopicArchiveRecord;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -148,11 +147,7 @@ final class ArchiveCodec {
     }
 
     private static ArchiveRequest.Commit commit(CommitArchiveRecord record) throws MalformedRecordException {
-        var changes = new ArrayList<ArchiveRequest.HeadChange>(record.getChangesCount());
-        for (var change : record.getChangesList()) {
-            changes.add(change(change));
-        }
-        return new ArchiveRequest.Commit(changes);
+        return new ArchiveRequest.Commit(Fields.list(record.getChangesList(), ArchiveCodec::change));
     }
 
     private static ArchiveRequest restore(RestoreTopicRecord record) throws MalformedRecordException {
@@ -231,10 +226,9 @@ final class ArchiveCodec {
     }
 
     static ArchiveTable table(SnapshotRecord snapshot) throws MalformedRecordException {
-        var deleted = new ArrayList<DeletedArchive>(snapshot.getDeletedArchivesCount());
-        for (var record : snapshot.getDeletedArchivesList()) {
-            deleted.add(new DeletedArchive(ImageCodec.image(record.getTopic()), record.getIndex()));
-        }
+        var deleted = Fields.list(
+                snapshot.getDeletedArchivesList(),
+                record -> new DeletedArchive(ImageCodec.image(record.getTopic()), record.getIndex()));
         var prefixes = snapshot.getArchivePrefixes();
         return new ArchiveTable(
                 snapshot.hasArchivePrefixes() ? Optional.of(prefixes.getPrefix()) : Optional.empty(),

@@ -37,7 +37,6 @@ import io.weirlog.storage.v1.CommandRecord;
 import io.weirlog.storage.v1.FenceBrokersRecord;
 import io.weirlog.storage.v1.FinalizeFeatureLevelRecord;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Encodes commands for the Raft log, as `CommandRecord` of `weirlog.storage.v1`.
@@ -145,11 +144,9 @@ public final class CommandCodec {
     }
 
     private static List<BrokerLife> lives(FenceBrokersRecord record) throws MalformedRecordException {
-        var lives = new ArrayList<BrokerLife>(record.getBrokersCount());
-        for (var one : record.getBrokersList()) {
-            lives.add(new BrokerLife(Fields.brokerId(one.getBrokerId()), Fields.brokerEpoch(one.getBrokerEpoch())));
-        }
-        return lives;
+        return Fields.list(
+                record.getBrokersList(),
+                one -> new BrokerLife(Fields.brokerId(one.getBrokerId()), Fields.brokerEpoch(one.getBrokerEpoch())));
     }
 
     @FunctionalInterface

@@ -20,7 +20,8 @@ import java.util.Optional;
 
 /// Encodes metadata events for the nodes that follow them, as `EventRecord` of `weirlog.storage.v1`.
 public final class EventCodec {
-    private static final String REASON_PREFIX = "ELECTION_REASON_";
+    private static final StoredEnum<ElectionReason, io.weirlog.storage.v1.ElectionReason> REASONS =
+            new StoredEnum<>(ElectionReason.class, io.weirlog.storage.v1.ElectionReason.class, "ELECTION_REASON_");
 
     private EventCodec() {}
 
@@ -160,8 +161,7 @@ public final class EventCodec {
                 .setImage(ImageCodec.record(changed.partition()));
         changed.election()
                 .ifPresent(election -> record.setElection(ElectionRecord.newBuilder()
-                        .setReason(io.weirlog.storage.v1.ElectionReason.valueOf(
-                                REASON_PREFIX + election.reason().name()))
+                        .setReason(REASONS.stored(election.reason()))
                         .setClean(election.clean())));
         return record.build();
     }
@@ -176,13 +176,6 @@ public final class EventCodec {
     }
 
     private static Election decoded(ElectionRecord record) throws MalformedRecordException {
-        return switch (record.getReason()) {
-            case ELECTION_REASON_UNSPECIFIED, UNRECOGNIZED ->
-                throw new MalformedRecordException("an unknown reason of an election");
-            default ->
-                new Election(
-                        ElectionReason.valueOf(record.getReason().name().substring(REASON_PREFIX.length())),
-                        record.getClean());
-        };
+        return new Election(REASONS.constant(record.getReason()), record.getClean());
     }
 }

@@ -26,6 +26,19 @@ final class Fields {
 
     private Fields() {}
 
+    interface Decoder<R, T> {
+        T decode(R record) throws MalformedRecordException;
+    }
+
+    /// Decodes a repeated field. A stream cannot, because the exception is checked.
+    static <R, T> List<T> list(List<R> records, Decoder<R, T> decoder) throws MalformedRecordException {
+        var decoded = new ArrayList<T>(records.size());
+        for (var record : records) {
+            decoded.add(decoder.decode(record));
+        }
+        return decoded;
+    }
+
     static ByteString bytes(UUID uuid) {
         var buffer = ByteBuffer.allocate(UUID_BYTES)
                 .putLong(uuid.getMostSignificantBits())
@@ -113,11 +126,7 @@ final class Fields {
     }
 
     static List<UUID> uuids(List<ByteString> records) throws MalformedRecordException {
-        var uuids = new ArrayList<UUID>(records.size());
-        for (var record : records) {
-            uuids.add(uuid(record));
-        }
-        return uuids;
+        return list(records, Fields::uuid);
     }
 
     static List<Integer> numbers(List<BrokerId> brokers) {
@@ -125,11 +134,7 @@ final class Fields {
     }
 
     static List<BrokerId> brokers(List<Integer> numbers) throws MalformedRecordException {
-        var brokers = new ArrayList<BrokerId>(numbers.size());
-        for (int number : numbers) {
-            brokers.add(brokerId(number));
-        }
-        return List.copyOf(brokers);
+        return List.copyOf(list(numbers, Fields::brokerId));
     }
 
     /// Returns empty for a range of only the first level, so that its encoding stays that of the first version.

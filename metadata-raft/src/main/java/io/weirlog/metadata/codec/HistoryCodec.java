@@ -46,10 +46,7 @@ public final class HistoryCodec {
 
     public static History decoded(HistoryRecord record) throws MalformedRecordException {
         var stored = record.getRecovery();
-        var partitions = new ArrayList<TopicPartition>();
-        for (var id : stored.getAdoptedPartitionsList()) {
-            partitions.add(decoded(id));
-        }
+        var partitions = Fields.list(stored.getAdoptedPartitionsList(), HistoryCodec::decoded);
         var topics = Fields.uuids(stored.getAdoptedTopicsList()).stream().map(TopicId::new);
         var recovery = new Recovery(
                 stored.getOpen(),

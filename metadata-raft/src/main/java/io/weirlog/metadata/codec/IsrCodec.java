@@ -13,11 +13,11 @@ import io.weirlog.storage.v1.IsrChangeRecord;
 import io.weirlog.storage.v1.IsrEpochsRecord;
 import io.weirlog.storage.v1.IsrRefusal;
 import io.weirlog.storage.v1.IsrResultRecord;
-import java.util.ArrayList;
 
 /// Encodes changes of in-sync sets and their results.
 final class IsrCodec {
-    private static final String REASON_PREFIX = "ISR_REFUSAL_";
+    private static final StoredEnum<IsrResult.Reason, IsrRefusal> REASONS =
+            new StoredEnum<>(IsrResult.Reason.class, IsrRefusal.class, "ISR_REFUSAL_");
 
     private IsrCodec() {}
 
@@ -44,10 +44,7 @@ final class IsrCodec {
     }
 
     static AlterIsr decoded(RequestId requestId, AlterIsrRecord record) throws MalformedRecordException {
-        var changes = new ArrayList<IsrChange>(record.getChangesCount());
-        for (var change : record.getChangesList()) {
-            changes.add(decoded(change));
-        }
+        var changes = Fields.list(record.getChangesList(), IsrCodec::decoded);
         return new AlterIsr(
                 requestId,
                 Fields.brokerId(record.getLeader()),
@@ -59,11 +56,10 @@ final class IsrCodec {
         if (record.getLeaderEpoch() < 0) {
             throw new MalformedRecordException("a leader epoch beyond the range of epochs");
         }
-        var members = new ArrayList<IsrChange.Member>(record.getInSyncReplicasCount());
-        for (var member : record.getInSyncReplicasList()) {
-            members.add(new IsrChange.Member(
-                    Fields.brokerId(member.getBrokerId()), Fields.brokerEpoch(member.getBrokerEpoch())));
-        }
+        var members = Fields.list(
+                record.getInSyncReplicasList(),
+                member -> new IsrChange.Member(
+                        Fields.brokerId(member.getBrokerId()), Fields.brokerEpoch(member.getBrokerEpoch())));
         return new IsrChange(
                 Fields.partition(record.getTopicId(), record.getPartition()),
                 new LeaderEpoch(record.getLeaderEpoch()),
@@ -86,17 +82,13 @@ final class IsrCodec {
                 record.setAltered(IsrEpochsRecord.newBuilder()
                         .setLeaderEpoch(leaderEpoch.value())
                         .setPartitionEpoch(partitionEpoch));
-            case IsrResult.Refused(var reason) -> record.setRefused(IsrRefusal.valueOf(REASON_PREFIX + reason.name()));
+            case IsrResult.Refused(var reason) -> record.setRefused(REASONS.stored(reason));
         }
         return record.build();
     }
 
     static IsrAltered decoded(IsrAlteredRecord record) throws MalformedRecordException {
-        var results = new ArrayList<IsrResult>(record.getResultsCount());
-        for (var result : record.getResultsList()) {
-            results.add(decoded(result));
-        }
-        return new IsrAltered(results, record.getIndex());
+        return new IsrAltered(Fields.list(record.getResultsList(), IsrCodec::decoded), record.getIndex());
     }
 
     private static IsrResult decoded(IsrResultRecord record) throws MalformedRecordException {
@@ -105,16 +97,8 @@ final class IsrCodec {
                 new IsrResult.Altered(
                         new LeaderEpoch(record.getAltered().getLeaderEpoch()),
                         record.getAltered().getPartitionEpoch());
-            case REFUSED -> new IsrResult.Refused(reason(record.getRefused()));
+            case REFUSED -> new IsrResult.Refused(REASONS.constant(record.getRefused()));
             case RESULT_NOT_SET -> throw new MalformedRecordException("no known result of a change of an in-sync set");
-        };
-    }
-
-    private static IsrResult.Reason reason(IsrRefusal reason) throws MalformedRecordException {
-        return switch (reason) {
-            case ISR_REFUSAL_UNSPECIFIED, UNRECOGNIZED ->
-                throw new MalformedRecordException("an unknown reason of a refusal");
-            default -> IsrResult.Reason.valueOf(reason.name().substring(REASON_PREFIX.length()));
         };
     }
 }

@@ -46,10 +46,9 @@ final class PlacementCodec {
     }
 
     static ElectLeaders decoded(RequestId requestId, ElectLeadersRecord record) throws MalformedRecordException {
-        var partitions = new ArrayList<TopicPartition>(record.getPartitionsCount());
-        for (var partition : record.getPartitionsList()) {
-            partitions.add(Fields.partition(partition.getTopicId(), partition.getPartition()));
-        }
+        var partitions = Fields.list(
+                record.getPartitionsList(),
+                partition -> Fields.partition(partition.getTopicId(), partition.getPartition()));
         var candidates = new HashMap<TopicPartition, BrokerId>();
         for (var candidate : record.getCandidatesMap().entrySet()) {
             int position = candidate.getKey();

@@ -2,16 +2,16 @@ package io.weirlog.metadata.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.BrokerEpoch;
+import io.weirlog.metadata.command.ElectionResult;
 import io.weirlog.metadata.command.ItemResult;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.storage.v1.BatchRecord;
 import io.weirlog.storage.v1.BrokerRegisteredRecord;
 import io.weirlog.storage.v1.DoneRecord;
-import io.weirlog.storage.v1.ElectionResult;
 import io.weirlog.storage.v1.ItemResultRecord;
 import io.weirlog.storage.v1.LeadersElectedRecord;
 import io.weirlog.storage.v1.ProducerIdsAllocatedRecord;
-import io.weirlog.storage.v1.RejectReason;
 import io.weirlog.storage.v1.RejectedRecord;
 import io.weirlog.storage.v1.ReplyRecord;
 import io.weirlog.storage.v1.TopicCreatedRecord;
@@ -21,8 +21,10 @@ import java.util.ArrayList;
 
 /// Encodes the state machine's replies as `ReplyRecord` of `weirlog.storage.v1`.
 public final class ReplyCodec {
-    private static final String REASON_PREFIX = "REJECT_REASON_";
-    private static final String RESULT_PREFIX = "ELECTION_RESULT_";
+    private static final StoredEnum<RejectReason, io.weirlog.storage.v1.RejectReason> REASONS =
+            new StoredEnum<>(RejectReason.class, io.weirlog.storage.v1.RejectReason.class, "REJECT_REASON_");
+    private static final StoredEnum<ElectionResult, io.weirlog.storage.v1.ElectionResult> RESULTS =
+            new StoredEnum<>(ElectionResult.class, io.weirlog.storage.v1.ElectionResult.class, "ELECTION_RESULT_");
 
     private ReplyCodec() {}
 
@@ -94,15 +96,15 @@ public final class ReplyCodec {
             case BATCH -> decoded(record.getBatch());
             case REJECTED ->
                 new MetadataReply.Rejected(
-                        reason(record.getRejected().getReason()),
+                        REASONS.constant(record.getRejected().getReason()),
                         record.getRejected().getMessage());
             case REPLY_NOT_SET -> throw new MalformedRecordException("no known metadata reply");
         };
     }
 
-    private static RejectedRecord rejected(io.weirlog.metadata.command.RejectReason reason, String message) {
+    private static RejectedRecord rejected(RejectReason reason, String message) {
         return RejectedRecord.newBuilder()
-                .setReason(RejectReason.valueOf(REASON_PREFIX + reason.name()))
+                .setReason(REASONS.stored(reason))
                 .setMessage(message)
                 .build();
     }
@@ -125,7 +127,7 @@ public final class ReplyCodec {
             results.add(
                     item.hasRefused()
                             ? new ItemResult.Refused(
-                                    reason(item.getRefused().getReason()),
+                                    REASONS.constant(item.getRefused().getReason()),
                                     item.getRefused().getMessage())
                             : new ItemResult.Accepted());
         }
@@ -135,33 +137,13 @@ public final class ReplyCodec {
     private static LeadersElectedRecord encoded(MetadataReply.LeadersElected reply) {
         var record = LeadersElectedRecord.newBuilder().setIndex(reply.index());
         for (var result : reply.results()) {
-            record.addResults(ElectionResult.valueOf(RESULT_PREFIX + result.name()));
+            record.addResults(RESULTS.stored(result));
         }
         return record.build();
     }
 
     private static MetadataReply decoded(LeadersElectedRecord record) throws MalformedRecordException {
-        var results = new ArrayList<io.weirlog.metadata.command.ElectionResult>(record.getResultsCount());
-        for (var result : record.getResultsList()) {
-            results.add(
-                    switch (result) {
-                        case ELECTION_RESULT_UNSPECIFIED, UNRECOGNIZED ->
-                            throw new MalformedRecordException("an unknown result of an election");
-                        default ->
-                            io.weirlog.metadata.command.ElectionResult.valueOf(
-                                    result.name().substring(RESULT_PREFIX.length()));
-                    });
-        }
+        var results = Fields.list(record.getResultsList(), RESULTS::constant);
         return new MetadataReply.LeadersElected(results, record.getIndex());
-    }
-
-    private static io.weirlog.metadata.command.RejectReason reason(RejectReason reason)
-            throws MalformedRecordException {
-        return switch (reason) {
-            case REJECT_REASON_UNSPECIFIED, UNRECOGNIZED ->
-                throw new MalformedRecordException("an unknown reason of a refusal");
-            default ->
-                io.weirlog.metadata.command.RejectReason.valueOf(reason.name().substring(REASON_PREFIX.length()));
-        };
     }
 }

@@ -1,6 +1,5 @@
 package io.weirlog.metadata.codec;
 
-import io.weirlog.common.TopicId;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.core.RestoreLog;
@@ -65,10 +64,7 @@ final class RestoreCodec {
 
     static TopicOrigin origin(TopicOriginRecord record) throws MalformedRecordException {
         var source = ArchiveCodec.archive(record.getSource());
-        var folders = new ArrayList<TopicId>();
-        for (var folder : record.getFoldersList()) {
-            folders.add(Fields.topicId(folder));
-        }
+        var folders = Fields.list(record.getFoldersList(), Fields::topicId);
         return new TopicOrigin(
                 record.getBackup(),
                 record.getCheckpointMillis(),

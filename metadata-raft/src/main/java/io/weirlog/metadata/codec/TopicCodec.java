@@ -15,7 +15,6 @@ import io.weirlog.storage.v1.CreateTopicsRecord;
 import io.weirlog.storage.v1.DeleteTopicsRecord;
 import io.weirlog.storage.v1.ReplicasRecord;
 import io.weirlog.storage.v1.TopicRefRecord;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -51,11 +50,7 @@ final class TopicCodec {
     }
 
     static CreateTopics decoded(RequestId requestId, CreateTopicsRecord record) throws MalformedRecordException {
-        var topics = new ArrayList<NewTopic>(record.getTopicsCount());
-        for (var topic : record.getTopicsList()) {
-            topics.add(decoded(topic));
-        }
-        return new CreateTopics(requestId, topics);
+        return new CreateTopics(requestId, Fields.list(record.getTopicsList(), TopicCodec::decoded));
     }
 
     static TopicRefRecord encoded(TopicRef topic) {
@@ -82,11 +77,7 @@ final class TopicCodec {
     }
 
     static DeleteTopics decoded(RequestId requestId, DeleteTopicsRecord record) throws MalformedRecordException {
-        var topics = new ArrayList<TopicRef>(record.getTopicsCount());
-        for (var topic : record.getTopicsList()) {
-            topics.add(decoded(topic));
-        }
-        return new DeleteTopics(requestId, topics);
+        return new DeleteTopics(requestId, Fields.list(record.getTopicsList(), TopicCodec::decoded));
     }
 
     static CreatePartitionsRecord encoded(CreatePartitions command) {
@@ -131,10 +122,6 @@ final class TopicCodec {
     }
 
     private static List<List<BrokerId>> decoded(List<ReplicasRecord> records) throws MalformedRecordException {
-        var replicas = new ArrayList<List<BrokerId>>(records.size());
-        for (var record : records) {
-            replicas.add(Fields.brokers(record.getReplicasList()));
-        }
-        return replicas;
+        return Fields.list(records, record -> Fields.brokers(record.getReplicasList()));
     }
 }
