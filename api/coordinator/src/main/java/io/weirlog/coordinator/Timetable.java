@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -41,6 +42,16 @@ public final class Timetable<K extends Comparable<K>> {
         return queue.isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(queue.first().atMillis());
+    }
+
+    /// Removes and returns the key with the earliest deadline, if it is due.
+    public Optional<K> poll(long nowMillis) {
+        if (queue.isEmpty() || queue.first().atMillis() > nowMillis) {
+            return Optional.empty();
+        }
+        var key = queue.first().key();
+        remove(key);
+        return Optional.of(key);
     }
 
     /// Returns the keys that are due, earliest deadline first.

@@ -31,7 +31,8 @@ final class ArchiveRules {
             case ArchiveRequest.Move(var from, var to) ->
                 PREFIX.matcher(to).matches() ? move(state, from, to) : illegalPrefix(to);
             case ArchiveRequest.TakeHeads(var changes) -> takeHeads(state, changes);
-            case ArchiveRequest.Commit(var changes) -> commitAll(state, changes);
+            case ArchiveRequest.Commit(var changes) ->
+                Batch.decide(state, changes, "heads", MetadataLimits.HEADS_PER_COMMAND_MAX, ArchiveRules::commit);
             case ArchiveRequest.AdvanceStart advance -> advanceStart(state, advance);
             case ArchiveRequest.RestoreTopic restore -> RestoreRules.restore(state, restore);
             case ArchiveRequest.RecordRestore record -> RestoreRules.record(state, record);
@@ -125,18 +126,6 @@ final class ArchiveRules {
         return change.leaderEpoch().value() < RestoreRules.FIRST_EPOCH_MAX
                 && isCurrentVersion(current, head)
                 && current.filter(own -> own.end().isAfter(head.end())).isEmpty();
-    }
-
-    private static Decision commitAll(MetadataState state, List<ArchiveRequest.HeadChange> changes) {
-        if (changes.size() > MetadataLimits.HEADS_PER_COMMAND_MAX) {
-            return Decision.reject(
-                    RejectReason.LIMIT_EXCEEDED,
-                    "%s heads in one command, at most %s are allowed"
-                            .formatted(changes.size(), MetadataLimits.HEADS_PER_COMMAND_MAX));
-        }
-        var batch = new Batch(state);
-        changes.forEach(change -> batch.add(commit(batch.state(), change)));
-        return batch.decision();
     }
 
     private static Decision commit(MetadataState state, ArchiveRequest.HeadChange change) {

@@ -3,8 +3,10 @@ package io.weirlog.metadata.core;
 import io.weirlog.metadata.command.ItemResult;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /// Collects the decisions on the items of one command. Each item sees the changes of the earlier ones, and a rejected
 /// item does not affect the others.
@@ -18,6 +20,23 @@ final class Batch {
     Batch(MetadataState state) {
         this.state = state;
         this.index = state.index();
+    }
+
+    /// Applies `rule` to each item, or rejects the whole command if it has more than `itemsMax`.
+    static <T> Decision decide(
+            MetadataState state,
+            List<T> items,
+            String noun,
+            int itemsMax,
+            BiFunction<MetadataState, T, Decision> rule) {
+        if (items.size() > itemsMax) {
+            return Decision.reject(
+                    RejectReason.LIMIT_EXCEEDED,
+                    "%s %s in one command, at most %s are allowed".formatted(items.size(), noun, itemsMax));
+        }
+        var batch = new Batch(state);
+        items.forEach(item -> batch.add(rule.apply(batch.state(), item)));
+        return batch.decision();
     }
 
     /// Returns the state after the items added so far.

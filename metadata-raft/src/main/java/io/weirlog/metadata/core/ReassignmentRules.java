@@ -24,15 +24,12 @@ final class ReassignmentRules {
     private ReassignmentRules() {}
 
     static Decision alter(MetadataState state, AlterReassignments command) {
-        if (command.moves().size() > MetadataLimits.MOVES_PER_COMMAND_MAX) {
-            return Decision.reject(
-                    RejectReason.LIMIT_EXCEEDED,
-                    "%s reassignments in one command, at most %s are allowed"
-                            .formatted(command.moves().size(), MetadataLimits.MOVES_PER_COMMAND_MAX));
-        }
-        var batch = new Batch(state);
-        command.moves().forEach(move -> batch.add(decide(batch.state(), move, command.onlySettled())));
-        return batch.decision();
+        return Batch.decide(
+                state,
+                command.moves(),
+                "reassignments",
+                MetadataLimits.MOVES_PER_COMMAND_MAX,
+                (current, move) -> decide(current, move, command.onlySettled()));
     }
 
     private static Decision decide(MetadataState state, ReplicaMove move, boolean onlySettled) {

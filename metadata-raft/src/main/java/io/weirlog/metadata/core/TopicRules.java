@@ -13,7 +13,6 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 
 /// Creates and deletes topics, and adds partitions to them.
 final class TopicRules {
@@ -24,7 +23,8 @@ final class TopicRules {
     }
 
     static Decision createAll(MetadataState state, CreateTopics command) {
-        return each(state, command.topics(), TopicRules::create);
+        return Batch.decide(
+                state, command.topics(), "topics", MetadataLimits.TOPICS_PER_COMMAND_MAX, TopicRules::create);
     }
 
     static Decision delete(MetadataState state, DeleteTopic command) {
@@ -32,19 +32,8 @@ final class TopicRules {
     }
 
     static Decision deleteAll(MetadataState state, DeleteTopics command) {
-        return each(state, command.topics(), TopicRules::delete);
-    }
-
-    private static <T> Decision each(MetadataState state, List<T> items, BiFunction<MetadataState, T, Decision> rule) {
-        if (items.size() > MetadataLimits.TOPICS_PER_COMMAND_MAX) {
-            return Decision.reject(
-                    RejectReason.LIMIT_EXCEEDED,
-                    "%s topics in one command, at most %s are allowed"
-                            .formatted(items.size(), MetadataLimits.TOPICS_PER_COMMAND_MAX));
-        }
-        var batch = new Batch(state);
-        items.forEach(item -> batch.add(rule.apply(batch.state(), item)));
-        return batch.decision();
+        return Batch.decide(
+                state, command.topics(), "topics", MetadataLimits.TOPICS_PER_COMMAND_MAX, TopicRules::delete);
     }
 
     static Decision create(MetadataState state, NewTopic topic) {
