@@ -1,9 +1,9 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Crc;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /// Checksums of the entries that a transaction index must hold, one for each block of about 4 KiB. They are kept in
 /// memory, so that each lookup can validate what it reads. Immutable for readers: [#plus] shares the array, and writes
@@ -77,12 +77,9 @@ final class BlockChecksums {
 
     /// Sums the entries' CRCs. A sum can be updated on append without reading the earlier entries.
     private static int sumOf(ByteBuffer bytes) {
-        var crc = new CRC32C();
         var sum = 0;
         for (var at = bytes.position(); at < bytes.limit(); at += TransactionIndex.ENTRY_BYTES) {
-            crc.reset();
-            crc.update(bytes.slice(at, TransactionIndex.ENTRY_BYTES));
-            sum += (int) crc.getValue();
+            sum += Crc.of(bytes.slice(at, TransactionIndex.ENTRY_BYTES));
         }
         return sum;
     }

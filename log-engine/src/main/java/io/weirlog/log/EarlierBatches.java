@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Crc;
 import io.weirlog.log.ProducerTable.Appended;
 import io.weirlog.log.ProducerTable.Entry;
 import java.nio.BufferUnderflowException;
@@ -7,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /// The batches before each producer's last one, for which the public layout of a [ProducerSnapshot] has no room.
 ///
@@ -82,9 +82,6 @@ public final class EarlierBatches {
     }
 
     private static int crcOf(List<Entry> entries, ByteBuffer bytes) {
-        var crc = new CRC32C();
-        crc.update(ProducerSnapshot.encode(entries));
-        crc.update(bytes.slice(HEADER_BYTES, bytes.limit() - HEADER_BYTES));
-        return (int) crc.getValue();
+        return Crc.of(ProducerSnapshot.encode(entries), bytes.slice(HEADER_BYTES, bytes.limit() - HEADER_BYTES));
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Bisection;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import java.util.Arrays;
@@ -182,17 +183,7 @@ final class LogView {
 
     /// Which segment an offset of this log is in, or would be.
     int segmentIndexOf(long offset) {
-        var low = 1;
-        var high = segments.length;
-        while (low < high) {
-            var middle = (low + high) >>> 1;
-            if (segments[middle].baseOffset() <= offset) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low - 1;
+        return Bisection.first(1, segments.length, i -> segments[i].baseOffset() > offset) - 1;
     }
 
     /// Returns the file position after a segment's last batch in this view.

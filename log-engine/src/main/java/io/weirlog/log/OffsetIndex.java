@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Bisection;
 import io.weirlog.common.Invariant;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
@@ -80,32 +81,12 @@ final class OffsetIndex {
     /// at the start of the segment if there is none.
     int countUpTo(long offset) {
         var relative = offset - baseOffset;
-        var low = 0;
-        var high = entries;
-        while (low < high) {
-            var middle = (low + high) >>> 1;
-            if (relativeOffset(middle) <= relative) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return Bisection.first(0, entries, i -> relativeOffset(i) > relative);
     }
 
     /// How many entries are of batches that begin at or before `position`.
     int countUpToPosition(long position) {
-        var low = 0;
-        var high = entries;
-        while (low < high) {
-            var middle = (low + high) >>> 1;
-            if (position(middle) <= position) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return Bisection.first(0, entries, i -> position(i) > position);
     }
 
     /// The last offset of the batch of an entry.

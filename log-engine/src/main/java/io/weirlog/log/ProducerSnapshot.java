@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Crc;
 import io.weirlog.log.ProducerTable.Appended;
 import io.weirlog.log.ProducerTable.Entry;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.zip.CRC32C;
 
 /// The producers of a log at one of its offsets, in the public layout of `.snapshot`:
 ///
@@ -107,8 +107,6 @@ public final class ProducerSnapshot {
     }
 
     private static int crcOf(ByteBuffer bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes.slice(ENTRIES_AT, bytes.limit() - ENTRIES_AT));
-        return (int) crc.getValue();
+        return Crc.of(bytes.slice(ENTRIES_AT, bytes.limit() - ENTRIES_AT));
     }
 }

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Crc;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
 import java.io.Closeable;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,9 +176,7 @@ final class SyncedOffsetFile implements Closeable {
     }
 
     private static int crcOf(long offset) {
-        var crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, offset));
-        return (int) crc.getValue();
+        return Crc.of(ByteBuffer.allocate(Long.BYTES).putLong(0, offset));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Bisection;
 import io.weirlog.common.Invariant;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
@@ -74,17 +75,7 @@ final class TimeIndex {
 
     /// Counts the entries at or before the timestamp. No batch up to an entry's offset is later than that entry.
     int countUpTo(long timestampMillis) {
-        var low = 0;
-        var high = entries;
-        while (low < high) {
-            var middle = (low + high) >>> 1;
-            if (timestamp(middle) <= timestampMillis) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return Bisection.first(0, entries, i -> timestamp(i) > timestampMillis);
     }
 
     /// Returns the largest indexed timestamp, or −1. Owner thread only, unless the index is finished.

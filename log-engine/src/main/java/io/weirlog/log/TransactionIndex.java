@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Bisection;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
@@ -164,17 +165,8 @@ public final class TransactionIndex {
 
     /// The first block with a marker that is not before an offset, or the last block; by bisection.
     private int blockOf(long offset, BlockChecksums known) throws IOException {
-        var low = 0;
-        var high = known.blocks() - 1;
-        while (low < high) {
-            var middle = (low + high) >>> 1;
-            if (read(middle, known).getLast().lastOffset() < offset) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return Bisection.first(
+                0, known.blocks() - 1, i -> read(i, known).getLast().lastOffset() >= offset);
     }
 
     private List<AbortedTransaction> read(int block, BlockChecksums known) throws IOException {

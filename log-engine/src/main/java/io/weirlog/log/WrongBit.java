@@ -1,10 +1,10 @@
 package io.weirlog.log;
 
+import io.weirlog.common.Crc;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
-import java.util.zip.CRC32C;
 
 /// Distinguishes a batch that was written completely and damaged later from a torn write.
 ///
@@ -43,9 +43,7 @@ final class WrongBit {
 
     /// Flips the one bit of the content that makes it fit a CRC32C, if there is such a bit.
     static void correct(ByteBuffer content, int storedCrc) {
-        var crc = new CRC32C();
-        crc.update(content.duplicate());
-        var syndrome = (int) crc.getValue() ^ storedCrc;
+        var syndrome = Crc.of(content) ^ storedCrc;
         var bit = syndrome == 0
                 ? 0
                 : locate(syndrome, content.limit() + Integer.BYTES).orElse(0);
@@ -66,10 +64,9 @@ final class WrongBit {
 
     /// The bits in which the stored and the computed CRC differ.
     private static int syndrome(ByteBuffer rest, int length) {
-        var crc = new CRC32C();
-        crc.update(
-                rest.slice(BatchFormat.ATTRIBUTES_AT, BatchFormat.PREFIX_BYTES + length - BatchFormat.ATTRIBUTES_AT));
-        return (int) crc.getValue() ^ rest.getInt(BatchFormat.CRC_AT);
+        return Crc.of(rest.slice(
+                        BatchFormat.ATTRIBUTES_AT, BatchFormat.PREFIX_BYTES + length - BatchFormat.ATTRIBUTES_AT))
+                ^ rest.getInt(BatchFormat.CRC_AT);
     }
 
     /// A CRC is linear, so the syndrome of a wrong bit depends on its position alone. Each step of the CRC's register

@@ -1,5 +1,6 @@
 package io.weirlog.log.archive;
 
+import io.weirlog.common.Crc;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -10,7 +11,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.zip.CRC32C;
 
 /// Encodes manifests and their pages. Integers are big-endian, and a key is a 16-bit length followed by ASCII.
 ///
@@ -56,7 +56,7 @@ public final class ManifestCodec {
             out.writeInt(epoch.epoch().value());
             out.writeLong(epoch.start().value());
         }
-        out.writeInt(crc(bytes.toByteArray(), bytes.size()));
+        out.writeInt(Crc.of(bytes.toByteArray(), 0, bytes.size()));
         if (bytes.size() > BYTES_MAX) {
             throw new IOException("the partition has too many archived objects: lower its retention");
         }
@@ -75,7 +75,7 @@ public final class ManifestCodec {
     public static Manifest decode(byte[] bytes) throws DamagedObjectException {
         int length = bytes.length - Integer.BYTES;
         var buffer = ByteBuffer.wrap(bytes);
-        if (length < Long.BYTES || buffer.getInt() != MAGIC || buffer.getInt(length) != crc(bytes, length)) {
+        if (length < Long.BYTES || buffer.getInt() != MAGIC || buffer.getInt(length) != Crc.of(bytes, 0, length)) {
             throw new DamagedObjectException("the manifest's magic or checksum is wrong");
         }
         int version = buffer.getInt();
@@ -109,11 +109,5 @@ public final class ManifestCodec {
 
     private static Offset offset(DataInputStream in) throws IOException {
         return new Offset(in.readLong());
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        var crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

@@ -1,12 +1,12 @@
 package io.weirlog.log.archive;
 
+import io.weirlog.common.Crc;
 import io.weirlog.common.Offset;
 import io.weirlog.log.AbortedTransaction;
 import io.weirlog.record.BatchFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /// The index at the end of an object. Before it lie record batches, exactly as in the log. Integers are big-endian.
 ///
@@ -128,9 +128,7 @@ public record ObjectFooter(Offset start, Offset end, List<Block> blocks, List<Ab
     }
 
     private static int crcOf(ByteBuffer footer) {
-        var crc = new CRC32C();
-        crc.update(footer.slice(0, footer.capacity() - Integer.BYTES));
-        return (int) crc.getValue();
+        return Crc.of(footer.slice(0, footer.capacity() - Integer.BYTES));
     }
 
     private static void require(boolean holds, String problem) throws DamagedObjectException {

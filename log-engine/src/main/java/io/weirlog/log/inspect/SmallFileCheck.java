@@ -1,5 +1,6 @@
 package io.weirlog.log.inspect;
 
+import io.weirlog.common.Crc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /// Checks the files of a log that are neither batches nor indexes: each by itself, and against where the log ends.
 final class SmallFileCheck {
@@ -113,9 +113,7 @@ final class SmallFileCheck {
         var largest = -1L;
         var largestAt = 0;
         for (var at = 0; at + SLOT_BYTES <= Math.min(bytes.remaining(), SLOTS * SLOT_BYTES); at += SLOT_BYTES) {
-            var crc = new CRC32C();
-            crc.update(bytes.slice(at, Long.BYTES));
-            if (bytes.getInt(at + Long.BYTES) == (int) crc.getValue() && bytes.getLong(at) > largest) {
+            if (bytes.getInt(at + Long.BYTES) == Crc.of(bytes.slice(at, Long.BYTES)) && bytes.getLong(at) > largest) {
                 largest = bytes.getLong(at);
                 largestAt = at;
             }
@@ -156,9 +154,8 @@ final class SmallFileCheck {
             return Optional.of(new Place(
                     SNAPSHOT_ENTRIES_AT, entries + " producers do not fit into " + bytes.remaining() + " bytes"));
         }
-        var crc = new CRC32C();
-        crc.update(bytes.slice(SNAPSHOT_ENTRIES_AT, bytes.remaining() - SNAPSHOT_ENTRIES_AT));
-        if (bytes.getInt(SNAPSHOT_CRC_AT) != (int) crc.getValue()) {
+        if (bytes.getInt(SNAPSHOT_CRC_AT)
+                != Crc.of(bytes.slice(SNAPSHOT_ENTRIES_AT, bytes.remaining() - SNAPSHOT_ENTRIES_AT))) {
             return Optional.of(new Place(SNAPSHOT_CRC_AT, "the CRC is wrong"));
         }
         return offset > endOffset

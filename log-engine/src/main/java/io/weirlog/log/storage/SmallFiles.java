@@ -2,15 +2,14 @@ package io.weirlog.log.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weirlog.common.Crc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -148,9 +147,7 @@ public final class SmallFiles {
     }
 
     private static ByteBuffer copyOf(byte[] content) {
-        var crc = new CRC32C();
-        crc.update(content);
-        var end = ("#crc32c=" + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n").getBytes(UTF_8);
+        var end = ("#crc32c=" + Crc.hex(content) + "\n").getBytes(UTF_8);
         return ByteBuffer.allocate(content.length + end.length)
                 .put(content)
                 .put(end)

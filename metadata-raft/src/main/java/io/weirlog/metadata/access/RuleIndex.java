@@ -1,5 +1,6 @@
 package io.weirlog.metadata.access;
 
+import io.weirlog.common.Bisection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -87,17 +88,9 @@ final class RuleIndex {
         /// Returns the index of the last prefix that does not sort after `name`. Its chain has all prefixes of `name`,
         /// because any string that sorts between a name and its prefix also begins with that prefix.
         private int lastUpTo(String name) {
-            int from = 0;
-            int to = prefixed.size();
-            while (from < to) {
-                int middle = (from + to) >>> 1;
-                if (prefixed.get(middle).prefix.compareTo(name) <= 0) {
-                    from = middle + 1;
-                } else {
-                    to = middle;
-                }
-            }
-            return from - 1;
+            return Bisection.first(
+                            0, prefixed.size(), i -> prefixed.get(i).prefix.compareTo(name) > 0)
+                    - 1;
         }
     }
 }

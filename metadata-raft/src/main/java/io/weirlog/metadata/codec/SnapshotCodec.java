@@ -1,6 +1,7 @@
 package io.weirlog.metadata.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.weirlog.common.Crc;
 import io.weirlog.common.InvariantViolation;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.access.AccessEvent;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.zip.CRC32C;
 
 /// Encodes the whole state as one checksummed snapshot. Integers are big-endian:
 ///
@@ -45,7 +45,7 @@ public final class SnapshotCodec {
         byte[] body = body(state);
         var file = ByteBuffer.allocate(Math.addExact(BODY_POSITION, body.length));
         file.putLong(MAGIC).putInt(VERSION).putInt(0).putLong(body.length).put(body);
-        file.putInt(CRC_POSITION, crc(file.array()));
+        file.putInt(CRC_POSITION, Crc.of(file.array(), CHECKED_POSITION, file.capacity()));
         return file.array();
     }
 
@@ -59,7 +59,7 @@ public final class SnapshotCodec {
         if (version != VERSION) {
             throw new MalformedRecordException("a metadata snapshot of version " + version + ", not " + VERSION);
         }
-        if (file.getInt() != crc(bytes) || file.getLong() != file.remaining()) {
+        if (file.getInt() != Crc.of(bytes, CHECKED_POSITION, bytes.length) || file.getLong() != file.remaining()) {
             throw new MalformedRecordException("a damaged metadata snapshot: its checksum or length is wrong");
         }
         try {
@@ -76,12 +76,6 @@ public final class SnapshotCodec {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java runtime has SHA-256", e);
         }
-    }
-
-    private static int crc(byte[] file) {
-        var crc = new CRC32C();
-        crc.update(file, CHECKED_POSITION, file.length - CHECKED_POSITION);
-        return (int) crc.getValue();
     }
 
     private static byte[] body(MetadataState state) {

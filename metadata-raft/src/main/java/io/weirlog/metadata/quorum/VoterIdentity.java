@@ -1,12 +1,12 @@
 package io.weirlog.metadata.quorum;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Crc;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /// The identity file of a metadata directory. It is human-readable text with a checksum that detects corruption.
 ///
@@ -66,8 +66,6 @@ record VoterIdentity(UUID clusterId, BrokerId nodeId, boolean formatted, Members
     }
 
     private static String crc(String text) {
-        var crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format("%08x", crc.getValue());
+        return Crc.hex(text.getBytes(StandardCharsets.UTF_8));
     }
 }

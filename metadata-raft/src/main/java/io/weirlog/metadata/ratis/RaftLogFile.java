@@ -1,6 +1,7 @@
 package io.weirlog.metadata.ratis;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Crc;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -152,9 +152,7 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         if (length <= 0 || length > bytes.remaining() - CRC_BYTES || bytes.get(body) != TAG_OF_TERM) {
             return null;
         }
-        var crc = new CRC32C();
-        crc.update(data, start, body + length - start);
-        if ((int) crc.getValue() != bytes.getInt(body + length)) {
+        if (Crc.of(data, start, body + length) != bytes.getInt(body + length)) {
             return null;
         }
         bytes.position(body + length + CRC_BYTES);
@@ -247,11 +245,9 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
     private static void frame(LogEntryProto entry, ByteArrayOutputStream content) throws IOException {
         var framed = new ByteArrayOutputStream();
         entry.writeDelimitedTo(framed);
-        var crc = new CRC32C();
-        crc.update(framed.toByteArray());
+        int crc = Crc.of(framed.toByteArray(), 0, framed.size());
         framed.writeTo(content);
-        content.writeBytes(
-                ByteBuffer.allocate(CRC_BYTES).putInt((int) crc.getValue()).array());
+        content.writeBytes(ByteBuffer.allocate(CRC_BYTES).putInt(crc).array());
     }
 
     /// Returns the voters in Ratis' configuration file, which outlasts purged log entries. Empty if the file is

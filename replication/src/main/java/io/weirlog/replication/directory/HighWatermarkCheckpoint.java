@@ -2,6 +2,7 @@ package io.weirlog.replication.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weirlog.common.Crc;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,8 +94,6 @@ public final class HighWatermarkCheckpoint {
     }
 
     private static String crc(String text) {
-        var crc = new CRC32C();
-        crc.update(text.getBytes(UTF_8));
-        return String.format("%08x", crc.getValue());
+        return Crc.hex(text.getBytes(UTF_8));
     }
 }
