@@ -282,7 +282,7 @@ public final class ReplicaManager implements AutoCloseable {
         if (hosted.isClosing()) {
             command.refuse(new AppendRefusal.ShuttingDown());
         } else if (host.isEmpty()) {
-            command.refuse(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(0)));
+            command.refuse(new AppendRefusal.NotLeader());
         } else {
             host.get().offer(command);
         }

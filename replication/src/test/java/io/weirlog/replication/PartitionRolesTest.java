@@ -36,9 +36,7 @@ class PartitionRolesTest {
     void rolesComeAndGo() throws Exception {
         var config = LogConfig.builder().durability(Durability.FSYNC).build();
         broker.assign(List.of(SELF), Optional.empty(), 4, config);
-        assertEquals(
-                new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(4))),
-                broker.append());
+        assertEquals(new AppendResult.NotAppended(new AppendRefusal.NotLeader()), broker.append());
         for (int epoch = 5; epoch < 25; epoch += 2) {
             broker.assign(List.of(SELF), Optional.of(SELF), epoch, config);
             var appended = assertInstanceOf(AppendResult.Appended.class, broker.append());

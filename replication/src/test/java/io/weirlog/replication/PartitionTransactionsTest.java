@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.LogConfig;
 import io.weirlog.record.Compression;
@@ -238,9 +237,7 @@ class PartitionTransactionsTest {
         var waiting = send(0, 0);
         var answer = question();
         broker.assign(List.of(SELF, other), Optional.of(other), 5, LogConfig.defaults());
-        assertEquals(
-                new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(4))),
-                get(waiting));
+        assertEquals(new AppendResult.NotAppended(new AppendRefusal.NotLeader()), get(waiting));
         assertEquals(new MarkerAppendResult.NotLeader(), end(1, Outcome.ABORT, 1, true));
         broker.assign(List.of(SELF), Optional.of(SELF), 6, LogConfig.defaults());
         answer.complete(Optional.empty());

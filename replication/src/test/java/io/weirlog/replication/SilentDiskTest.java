@@ -153,9 +153,7 @@ class SilentDiskTest {
         partitions.bypass(folder.resolve("a"));
 
         assertInstanceOf(AppendResult.Unknown.class, taken.get(0, TimeUnit.SECONDS));
-        assertEquals(
-                new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.of(OTHER), new LeaderEpoch(2))),
-                queued.get(0, TimeUnit.SECONDS));
+        assertEquals(new AppendResult.NotAppended(new AppendRefusal.NotLeader()), queued.get(0, TimeUnit.SECONDS));
         disks.letGo();
         disks.answer();
         awaitRole(SILENT);

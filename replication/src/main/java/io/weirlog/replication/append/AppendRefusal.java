@@ -1,15 +1,12 @@
 package io.weirlog.replication.append;
 
-import io.weirlog.common.BrokerId;
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.BatchCheckResult;
-import java.util.Optional;
 
 /// Why an append was turned away before anything was written.
 public sealed interface AppendRefusal {
-    /// This broker does not lead the partition; `leader` does, as far as it knows.
-    record NotLeader(Optional<BrokerId> leader, LeaderEpoch epoch) implements AppendRefusal {}
+    /// This broker does not lead the partition.
+    record NotLeader() implements AppendRefusal {}
 
     /// The log does not end where the writer expected; or it has something else where an imported batch belongs.
     record UnexpectedOffset(Offset expected, Offset logEndOffset) implements AppendRefusal {}

@@ -4,7 +4,6 @@ import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -13,23 +12,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only the owner thread may call it.
 final class AppendTurn {
-    private final PartitionContext host;
     private final RoleManager roles;
     private final PublishedView published;
     private final List<AppendCommand> collected = new ArrayList<>();
     private @Nullable CompletableFuture<Void> quiet;
     private boolean paused;
 
-    AppendTurn(PartitionContext host, RoleManager roles, PublishedView published) {
-        this.host = host;
+    AppendTurn(RoleManager roles, PublishedView published) {
         this.roles = roles;
         this.published = published;
     }
 
     void collect(AppendCommand command) {
         if (paused) {
-            command.refuse(new AppendRefusal.NotLeader(
-                    Optional.empty(), host.assignment().leaderEpoch()));
+            command.refuse(new AppendRefusal.NotLeader());
         } else {
             collected.add(command);
         }
@@ -60,11 +56,8 @@ final class AppendTurn {
 
     private AppendRefusal refusal() {
         return switch (published.current()) {
-            case PartitionView.Opening() ->
-                new AppendRefusal.NotLeader(Optional.empty(), host.assignment().leaderEpoch());
+            case PartitionView.Opening _, PartitionView.Following _ -> new AppendRefusal.NotLeader();
             case PartitionView.Leading leading -> throw new IllegalStateException("refused while leading " + leading);
-            case PartitionView.Following following ->
-                new AppendRefusal.NotLeader(following.leader(), following.epoch());
             case PartitionView.Failed(var message) -> new AppendRefusal.StorageFailed(message);
             case PartitionView.Closed() -> new AppendRefusal.ShuttingDown();
         };

@@ -124,7 +124,7 @@ final class LeaderAppends {
             return Optional.of(new AppendRefusal.TimedOut());
         }
         if (command.epoch().isPresent() && !command.epoch().get().equals(leader.epoch())) {
-            return Optional.of(new AppendRefusal.NotLeader(Optional.of(services.self()), leader.epoch()));
+            return Optional.of(new AppendRefusal.NotLeader());
         }
         if (command.imported() != log.config().importing() && !isMarker(command)) {
             return Optional.of(command.imported() ? new AppendRefusal.NotImporting() : new AppendRefusal.Importing());
@@ -299,7 +299,7 @@ final class LeaderAppends {
                 switch (cause) {
                     case SHUTTING_DOWN -> new AppendRefusal.ShuttingDown();
                     case STORAGE_FAILED -> new AppendRefusal.StorageFailed(message);
-                    case LEADERSHIP_LOST, TIMED_OUT -> new AppendRefusal.NotLeader(Optional.empty(), leader.epoch());
+                    case LEADERSHIP_LOST, TIMED_OUT -> new AppendRefusal.NotLeader();
                 });
     }
 }

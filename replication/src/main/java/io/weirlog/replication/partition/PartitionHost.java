@@ -83,7 +83,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         this.log = new ReplicaLog(this, services.syncer());
         this.roles = new RoleManager(this, services, log, published, lastSession);
         this.diskFailures = new DiskFailureHandler(this, services, log, roles, published);
-        this.turn = new AppendTurn(this, roles, published);
+        this.turn = new AppendTurn(roles, published);
         this.maintenance = new LogMaintenance(this, services, log, roles, published, diskFailures);
         this.repairs = new RepairManager(this, services, published, diskFailures, maintenance);
         this.backfill = new Backfill(this, services, log, roles, published, maintenance);
@@ -183,17 +183,12 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
 
     /// Returns a refusal if the newest metadata name another leader, even if the owner has not applied them yet.
     public Optional<AppendRefusal> ledElsewhere() {
-        var newest = handed;
-        return newest.isLedBy(services.self())
-                ? Optional.empty()
-                : Optional.of(new AppendRefusal.NotLeader(newest.leader(), newest.leaderEpoch()));
+        return handed.isLedBy(services.self()) ? Optional.empty() : Optional.of(new AppendRefusal.NotLeader());
     }
 
     @Override
     public Optional<AppendRefusal> refusalAt(Shard asking) {
-        return asking.equals(shard.current())
-                ? Optional.empty()
-                : Optional.of(new AppendRefusal.NotLeader(Optional.empty(), assignment.leaderEpoch()));
+        return asking.equals(shard.current()) ? Optional.empty() : Optional.of(new AppendRefusal.NotLeader());
     }
 
     /// Hands an append to the owner, or refuses it at once.

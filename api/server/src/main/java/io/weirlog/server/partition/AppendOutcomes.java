@@ -1,20 +1,17 @@
 package io.weirlog.server.partition;
 
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.AppendResult;
 import io.weirlog.replication.partition.PartitionView;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Delivers the results of appends to this broker's partitions, and corrects the refusals that may be stale.
 final class AppendOutcomes {
-    private static final AppendResult NOT_LEADER =
-            new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(0)));
+    private static final AppendResult NOT_LEADER = new AppendResult.NotAppended(new AppendRefusal.NotLeader());
 
     private final MetadataFeed metadata;
     private final ReplicaManager partitions;

@@ -111,7 +111,7 @@ class AppendLaneTest {
     }
 
     private static LeaderAnswer notLeader() {
-        return decided(new AppendResult.NotAppended(new AppendRefusal.NotLeader(Optional.empty(), new LeaderEpoch(1))));
+        return decided(new AppendResult.NotAppended(new AppendRefusal.NotLeader()));
     }
 
     private static LeaderAnswer unknown() {
