@@ -18,7 +18,7 @@ final class CompactionPolicy {
     /// @param endOffset one past its last offset
     record Extent(long baseOffset, long endOffset, int sizeBytes, int offsetIndexBytes, int timeIndexBytes) {}
 
-    /// Supplies a segment's largest timestamp on demand; empty if its records have none.
+    /// Supplies a segment's largest timestamp on demand, because that may take a read. Empty if its records have none.
     @FunctionalInterface
     interface LatestTimestamps {
         OptionalLong of(int segment) throws IOException;

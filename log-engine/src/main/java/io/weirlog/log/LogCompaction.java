@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.IoCall;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -273,15 +274,11 @@ public final class LogCompaction {
             });
         }
 
-        private boolean byOwner(OwnerStep step) throws IOException, InterruptedException {
+        private boolean byOwner(IoCall<Boolean> step) throws IOException, InterruptedException {
             var done = new boolean[1];
             owner.run(() -> done[0] = truncations.get() == truncationsBefore && step.run());
             return done[0];
         }
-    }
-
-    private interface OwnerStep {
-        boolean run() throws IOException;
     }
 
     /// Must be called before a truncation. Otherwise a crash could leave the first dirty offset beyond the log end, and

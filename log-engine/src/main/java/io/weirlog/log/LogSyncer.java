@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,11 +50,6 @@ final class LogSyncer {
 
     /// The log state that a pending sync of the file system or the journal will make durable.
     record Covered(LogView view, int directoryChanges, long cuts, List<Segment> completed) {}
-
-    @FunctionalInterface
-    interface Step {
-        void run() throws IOException;
-    }
 
     /// @param cleanMarkerPresent whether there is a marker of a clean shutdown
     /// @param clean whether recovery trusted the marker or found an empty log
@@ -105,7 +101,7 @@ final class LogSyncer {
     }
 
     /// Runs a truncation step of the owner under the sync lock. Shared syncs that began earlier no longer count.
-    synchronized void exclusively(Step step) throws IOException {
+    synchronized void exclusively(IoAction step) throws IOException {
         cuts++;
         notedActiveBytes = 0;
         syncedView = null;

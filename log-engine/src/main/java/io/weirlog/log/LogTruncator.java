@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.util.List;
@@ -130,7 +131,7 @@ final class LogTruncator {
     }
 
     /// @param firstCut the index of the first affected segment; it and later ones stay open for their readers
-    private void poisonIfItFails(int firstCut, LogSyncer.Step step) throws IOException {
+    private void poisonIfItFails(int firstCut, IoAction step) throws IOException {
         try {
             context.needOpenFiles(FILES_OF_A_SEGMENT * segmentsInUse(firstCut) + FILES_BESIDE_SEGMENTS);
             syncer.beforeWrite();

@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.log.CompactionPolicy.LatestTimestamps;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -33,12 +34,6 @@ final class RetentionPolicy {
 
     /// @param endOffset one past its last offset
     record SegmentExtent(long endOffset, int sizeBytes) {}
-
-    /// Supplies a segment's largest timestamp on demand, because that may take a read.
-    @FunctionalInterface
-    interface LatestTimestamps {
-        OptionalLong of(int segment) throws IOException;
-    }
 
     /// @param segments all, the oldest first, the last being the active one
     /// @param writes when the file of a segment was written last, if that is known

@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.grpc.Status;
 import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.Collection;
@@ -136,10 +135,7 @@ final class LeaderCalls {
             calls.connections().pause(delayMillis);
             return true;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw WeirlogException.of(
-                    "interrupted while waiting for the leaders of partitions",
-                    Status.CANCELLED.withCause(e).asRuntimeException());
+            throw WeirlogException.interrupted("waiting for the leaders of partitions", e);
         }
     }
 }

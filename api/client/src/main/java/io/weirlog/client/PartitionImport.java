@@ -156,10 +156,7 @@ public final class PartitionImport implements AutoCloseable {
                 again(ended.problem());
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw WeirlogException.of(
-                    "interrupted while importing into " + partition,
-                    Status.CANCELLED.withCause(e).asRuntimeException());
+            throw WeirlogException.interrupted("importing into " + partition, e);
         }
     }
 

@@ -194,10 +194,7 @@ final class UnaryCalls {
         try {
             connections.pause(retry.delayMillis());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw WeirlogException.of(
-                    "interrupted while waiting to try again",
-                    Status.CANCELLED.withCause(e).asRuntimeException());
+            throw WeirlogException.interrupted("waiting to try again", e);
         }
     }
 

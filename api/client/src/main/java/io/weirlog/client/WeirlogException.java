@@ -73,6 +73,14 @@ public class WeirlogException extends RuntimeException {
         return of(Problems.problem(code, reason, message));
     }
 
+    /// Restores the thread's interrupt flag, and creates the exception for the interrupted `activity`.
+    static WeirlogException interrupted(String activity, InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return of(
+                "interrupted while " + activity,
+                Status.CANCELLED.withCause(cause).asRuntimeException());
+    }
+
     /// Creates an exception with an underlying cause.
     static WeirlogException of(Problem problem, Throwable cause) {
         return new WeirlogException(problem.getMessage(), problem, null, cause);

@@ -2,6 +2,7 @@ package io.weirlog.log.archive;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.OffsetRange;
+import io.weirlog.log.storage.IoCall;
 import io.weirlog.log.store.StoreException;
 import java.io.IOException;
 import java.util.Optional;
@@ -12,10 +13,6 @@ import java.util.function.Consumer;
 /// @param offsets the records that cannot be read because of it
 /// @param problem a message for operators that names the key
 public record Loss(String key, OffsetRange offsets, String problem) {
-    @FunctionalInterface
-    interface Read<T> {
-        T run() throws IOException;
-    }
 
     /// Whether a failure concerns one object, while the store works.
     public static boolean isCause(Throwable failure) {
@@ -24,7 +21,7 @@ public record Loss(String key, OffsetRange offsets, String problem) {
     }
 
     /// Returns nothing if the read meets a loss, which `problems` then receives. Other failures are thrown.
-    static <T> Optional<T> attempt(Read<T> read, Consumer<String> problems) throws IOException {
+    static <T> Optional<T> attempt(IoCall<T> read, Consumer<String> problems) throws IOException {
         try {
             return Optional.of(read.run());
         } catch (IOException e) {
@@ -36,7 +33,7 @@ public record Loss(String key, OffsetRange offsets, String problem) {
         }
     }
 
-    static <T> Optional<T> attempt(Read<T> read) throws IOException {
+    static <T> Optional<T> attempt(IoCall<T> read) throws IOException {
         return attempt(read, _ -> {});
     }
 

@@ -109,9 +109,9 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
         if (closed) {
             throw new IOException("the file system of " + directory + " is synced after the end");
         }
-        calls.sync(descriptor, directory);
+        calls.sync(calls.syncfs(), "syncfs", descriptor, directory);
         if (mustAskAgain) {
-            calls.syncFile(descriptor, directory);
+            calls.sync(calls.fsync(), "fsync", descriptor, directory);
         }
     }
 
@@ -165,19 +165,10 @@ public final class LinuxFileSystemSync implements Storage.FileSystemSync {
             }
         }
 
-        void sync(int descriptor, Path directory) throws IOException {
+        void sync(MethodHandle function, String name, int descriptor, Path directory) throws IOException {
             try (var arena = Arena.ofConfined()) {
                 var state = arena.allocate(STATE);
-                check((int) syncfs.invokeExact(state, descriptor), state, "syncfs", directory);
-            } catch (Throwable e) {
-                throw failure(e);
-            }
-        }
-
-        void syncFile(int descriptor, Path directory) throws IOException {
-            try (var arena = Arena.ofConfined()) {
-                var state = arena.allocate(STATE);
-                check((int) fsync.invokeExact(state, descriptor), state, "fsync", directory);
+                check((int) function.invokeExact(state, descriptor), state, name, directory);
             } catch (Throwable e) {
                 throw failure(e);
             }

@@ -1,6 +1,8 @@
 package io.weirlog.log.store;
 
 import io.weirlog.log.storage.DiskFull;
+import io.weirlog.log.storage.IoAction;
+import io.weirlog.log.storage.IoCall;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.store.StoreException.Kind;
@@ -183,9 +185,9 @@ public final class FolderStore implements ObjectStore {
     }
 
     /// Translates the failures of the folder. Those of a caller's body or sink must not pass through here.
-    private <T> T call(FileCall<T> call) throws StoreException {
+    private <T> T call(IoCall<T> call) throws StoreException {
         try {
-            return call.call();
+            return call.run();
         } catch (StoreException e) {
             throw e;
         } catch (AccessDeniedException e) {
@@ -197,19 +199,11 @@ public final class FolderStore implements ObjectStore {
         }
     }
 
-    private void run(FileAction action) throws StoreException {
+    private void run(IoAction action) throws StoreException {
         var _ = call(() -> {
             action.run();
             return true;
         });
-    }
-
-    private interface FileCall<T> {
-        T call() throws IOException;
-    }
-
-    private interface FileAction {
-        void run() throws IOException;
     }
 
     private final class FileSink extends OutputStream {

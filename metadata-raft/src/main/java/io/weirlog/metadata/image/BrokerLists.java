@@ -2,6 +2,7 @@ package io.weirlog.metadata.image;
 
 import io.weirlog.common.BrokerId;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -28,5 +29,9 @@ public final class BrokerLists {
 
     static List<BrokerId> sorted(List<BrokerId> list) {
         return list.isEmpty() ? List.of() : list.stream().distinct().sorted().toList();
+    }
+
+    static boolean distinct(List<BrokerId> brokers) {
+        return brokers.size() <= 1 || new HashSet<>(brokers).size() == brokers.size();
     }
 }

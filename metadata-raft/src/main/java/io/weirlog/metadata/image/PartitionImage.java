@@ -3,7 +3,6 @@ package io.weirlog.metadata.image;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.LeaderEpoch;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,9 +42,9 @@ public record PartitionImage(
         eligibleLeaderReplicas = List.copyOf(eligibleLeaderReplicas);
         lostPower = List.copyOf(lostPower);
         Invariant.check(partition >= 0, "negative partition %s", partition);
-        Invariant.check(!replicas.isEmpty() && distinct(replicas), "replicas %s", replicas);
+        Invariant.check(!replicas.isEmpty() && BrokerLists.distinct(replicas), "replicas %s", replicas);
         Invariant.check(
-                distinct(inSyncReplicas) && replicas.containsAll(inSyncReplicas),
+                BrokerLists.distinct(inSyncReplicas) && replicas.containsAll(inSyncReplicas),
                 "R2: in-sync replicas %s of %s",
                 inSyncReplicas,
                 replicas);
@@ -56,7 +55,7 @@ public record PartitionImage(
                 inSyncReplicas);
         Invariant.check(
                 eligibleLeaderReplicas.stream().noneMatch(inSyncReplicas::contains)
-                        && distinct(eligibleLeaderReplicas)
+                        && BrokerLists.distinct(eligibleLeaderReplicas)
                         && replicas.containsAll(eligibleLeaderReplicas),
                 "R11: eligible replicas %s beside the in-sync %s of %s",
                 eligibleLeaderReplicas,
@@ -110,9 +109,5 @@ public record PartitionImage(
     /// The replicas without those that a reassignment is still adding: their number is the replication factor.
     public List<BrokerId> settledReplicas() {
         return reassignment.map(Reassignment::original).orElse(replicas);
-    }
-
-    private static boolean distinct(List<BrokerId> brokers) {
-        return brokers.size() <= 1 || new HashSet<>(brokers).size() == brokers.size();
     }
 }

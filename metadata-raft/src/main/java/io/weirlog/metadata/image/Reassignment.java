@@ -2,7 +2,6 @@ package io.weirlog.metadata.image;
 
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Invariant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,8 +14,8 @@ public record Reassignment(List<BrokerId> original, List<BrokerId> target) {
     public Reassignment {
         original = List.copyOf(original);
         target = List.copyOf(target);
-        Invariant.check(!original.isEmpty() && distinct(original), "original replicas %s", original);
-        Invariant.check(!target.isEmpty() && distinct(target), "target replicas %s", target);
+        Invariant.check(!original.isEmpty() && BrokerLists.distinct(original), "original replicas %s", original);
+        Invariant.check(!target.isEmpty() && BrokerLists.distinct(target), "target replicas %s", target);
     }
 
     public List<BrokerId> adding() {
@@ -30,9 +29,5 @@ public record Reassignment(List<BrokerId> original, List<BrokerId> target) {
     /// Returns the replicas during the reassignment: the original ones, then those being added.
     public List<BrokerId> all() {
         return Stream.concat(original.stream(), adding().stream()).toList();
-    }
-
-    private static boolean distinct(List<BrokerId> brokers) {
-        return new HashSet<>(brokers).size() == brokers.size();
     }
 }

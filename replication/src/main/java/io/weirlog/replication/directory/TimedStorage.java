@@ -1,5 +1,7 @@
 package io.weirlog.replication.directory;
 
+import io.weirlog.log.storage.IoAction;
+import io.weirlog.log.storage.IoCall;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -27,16 +29,6 @@ public final class TimedStorage extends ForwardingStorage {
     private final Function<Path, Optional<DiskWatch>> watches;
     private final Map<DiskWatch, LongAdder> writtenBytes = new ConcurrentHashMap<>();
 
-    @FunctionalInterface
-    private interface Call<T> {
-        T run() throws IOException;
-    }
-
-    @FunctionalInterface
-    private interface Action {
-        void run() throws IOException;
-    }
-
     /// @param watches finds the watch for a file or directory; a path without one is not timed
     public TimedStorage(Storage storage, Function<Path, Optional<DiskWatch>> watches) {
         super(storage);
@@ -47,13 +39,13 @@ public final class TimedStorage extends ForwardingStorage {
         return Math.min(ALLOWANCE_MILLIS_MAX, bytes / BYTES_PER_MILLI_MIN);
     }
 
-    private static void timed(DiskWatch watch, long bytes, Action action) throws IOException {
+    private static void timed(DiskWatch watch, long bytes, IoAction action) throws IOException {
         try (var _ = watch.begin(allowanceMillis(bytes))) {
             action.run();
         }
     }
 
-    private void timed(Path path, Action action) throws IOException {
+    private void timed(Path path, IoAction action) throws IOException {
         var watch = watches.apply(path);
         if (watch.isPresent()) {
             timed(watch.get(), 0, action);
@@ -62,7 +54,7 @@ public final class TimedStorage extends ForwardingStorage {
         }
     }
 
-    private <T> T opened(Path path, Call<T> open, BiFunction<DiskWatch, T, T> wrap) throws IOException {
+    private <T> T opened(Path path, IoCall<T> open, BiFunction<DiskWatch, T, T> wrap) throws IOException {
         var watch = watches.apply(path);
         if (watch.isEmpty()) {
             return open.run();

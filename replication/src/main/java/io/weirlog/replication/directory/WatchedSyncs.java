@@ -1,5 +1,6 @@
 package io.weirlog.replication.directory;
 
+import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
@@ -15,17 +16,12 @@ import java.util.Optional;
 public final class WatchedSyncs extends ForwardingStorage {
     private final FailedSyncs failures;
 
-    @FunctionalInterface
-    private interface Sync {
-        void run() throws IOException;
-    }
-
     public WatchedSyncs(Storage storage, FailedSyncs failures) {
         super(storage);
         this.failures = failures;
     }
 
-    private void watched(Sync sync) throws IOException {
+    private void watched(IoAction sync) throws IOException {
         try {
             sync.run();
         } catch (IOException e) {
