@@ -14,12 +14,15 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /// Measures the metadata machine with 100,000 partitions on 30 brokers: its heap, the size and time of snapshots, and
@@ -60,7 +63,13 @@ public final class MetadataBench {
                     new UUID(2, broker),
                     Optional.of("rack-" + broker % 3),
                     Map.of("client", new Endpoint("broker-" + broker, 7171)),
-                    false));
+                    false,
+                    Optional.empty(),
+                    List.of(),
+                    FeatureRange.FIRST,
+                    Optional.empty(),
+                    Map.of(),
+                    OptionalLong.empty()));
         }
         long begin = System.nanoTime();
         for (int topic = 0; topic < TOPICS; topic++) {

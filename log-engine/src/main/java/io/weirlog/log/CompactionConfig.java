@@ -15,9 +15,6 @@ public record CompactionConfig(
             TopicDefaults.MIN_CLEANABLE_DIRTY_RATIO,
             0,
             TopicDefaults.MAX_COMPACTION_LAG_MS,
-            TopicDefaults.DELETE_RETENTION_MS);
-
-    public CompactionConfig(double dirtyRatioMin, long lagMillisMin, long lagMillisMax, long deleteRetentionMillis) {
-        this(dirtyRatioMin, lagMillisMin, lagMillisMax, deleteRetentionMillis, false);
-    }
+            TopicDefaults.DELETE_RETENTION_MS,
+            false);
 }

@@ -141,7 +141,8 @@ final class LogProducers {
                             known.flatMap(ProducerTable.Entry::last),
                             0,
                             OptionalInt.empty(),
-                            OptionalLong.of(aborted.firstOffset())));
+                            OptionalLong.of(aborted.firstOffset()),
+                            List.of()));
         }
         snapshots.removeBefore(end);
         snapshots.write(end, later);

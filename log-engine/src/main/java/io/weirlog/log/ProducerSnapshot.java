@@ -103,7 +103,8 @@ public final class ProducerSnapshot {
                 last,
                 timestampMillis,
                 coordinatorEpoch < 0 ? OptionalInt.empty() : OptionalInt.of(coordinatorEpoch),
-                transactionStart < 0 ? OptionalLong.empty() : OptionalLong.of(transactionStart));
+                transactionStart < 0 ? OptionalLong.empty() : OptionalLong.of(transactionStart),
+                List.of());
     }
 
     private static int crcOf(ByteBuffer bytes) {

@@ -85,17 +85,6 @@ public final class ProducerTable {
             earlier = List.copyOf(earlier);
         }
 
-        /// Creates an entry without earlier batches, as a [ProducerSnapshot] stores it.
-        public Entry(
-                long producerId,
-                short epoch,
-                Optional<Appended> last,
-                long timestampMillis,
-                OptionalInt coordinatorEpoch,
-                OptionalLong transactionStart) {
-            this(producerId, epoch, last, timestampMillis, coordinatorEpoch, transactionStart, List.of());
-        }
-
         public Entry withEarlier(List<Appended> batches) {
             return new Entry(producerId, epoch, last, timestampMillis, coordinatorEpoch, transactionStart, batches);
         }

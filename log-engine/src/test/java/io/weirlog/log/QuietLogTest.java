@@ -59,7 +59,7 @@ class QuietLogTest {
         var config = LogConfig.builder()
                 .compacted(true)
                 .deleting(false)
-                .compaction(new CompactionConfig(0.5, 0, 5000, DAY_MILLIS))
+                .compaction(new CompactionConfig(0.5, 0, 5000, DAY_MILLIS, false))
                 .build();
         try (var log = TestLogs.openLeader(directory, config)) {
             append(log, TestLogs.NOW);

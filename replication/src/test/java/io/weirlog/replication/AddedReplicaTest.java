@@ -14,6 +14,7 @@ import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionView;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,8 @@ class AddedReplicaTest extends ThreeBrokers {
                 new PartitionMetadata(metadata.leaderEpoch(), 1, ALL, List.of(ONE, TWO), 1, metadata.brokers()),
                 Set.of(THREE),
                 PartitionAssignment.Elections.IN_SYNC_ONLY,
-                first.logConfig());
+                first.logConfig(),
+                Optional.empty());
         for (var broker : brokers.values()) {
             broker.assignments().assign(moving);
             assertTrue(broker.assignments().awaitOpen(List.of(MOVING), 20_000));

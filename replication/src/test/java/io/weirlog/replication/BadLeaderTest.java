@@ -203,7 +203,10 @@ class BadLeaderTest {
         assertEquals(new Offset(end), open.logEnd());
         listener()
                 .received(new FromLeader(
-                        ID, new LeaderMessage.Accepted(open.session(), progress(), Offset.ZERO), 0, () -> {}));
+                        ID,
+                        new LeaderMessage.Accepted(open.session(), progress(), Offset.ZERO, Optional.empty()),
+                        0,
+                        () -> {}));
         return open.session();
     }
 

@@ -97,7 +97,8 @@ class EarlyFollowerTest {
                 new BrokerEpoch(1),
                 Optional.empty(),
                 Offset.ZERO,
-                Offset.ZERO);
+                Offset.ZERO,
+                true);
         stream.received(new ToLeader.Say(ID, open));
     }
 

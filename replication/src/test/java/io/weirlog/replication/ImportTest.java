@@ -49,7 +49,8 @@ class ImportTest extends ThreeBrokers {
                         System.nanoTime() + TimeUnit.SECONDS.toNanos(20),
                         result::complete,
                         Optional.empty(),
-                        false));
+                        false,
+                        Optional.empty()));
         return result;
     }
 
@@ -142,8 +143,7 @@ class ImportTest extends ThreeBrokers {
         append(broker(ONE), start, ImportedBatches.of(start, start + 10, NOW, start + 3));
         for (var replica : List.of(TWO, THREE)) {
             await(() -> highWatermark(replica) == start + 10
-                    && broker(replica).view(ID).orElseThrow()
-                            instanceof PartitionView.Following(var _, var _, var _, var log)
+                    && broker(replica).view(ID).orElseThrow() instanceof PartitionView.Following(var _, var _, var log)
                     && log.logStartOffset().value() == start);
         }
     }

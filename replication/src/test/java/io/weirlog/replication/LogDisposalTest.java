@@ -51,7 +51,14 @@ class LogDisposalTest {
                 new LeaderEpoch(epoch), epoch, List.of(LonePartition.SELF, other), List.of(other), 1, Map.of());
         var elections = new PartitionAssignment.Elections(Set.of(), false, cleanSince);
         return new PartitionAssignment(
-                LonePartition.ID, "orders", Optional.empty(), metadata, Set.of(), elections, LogConfig.defaults());
+                LonePartition.ID,
+                "orders",
+                Optional.empty(),
+                metadata,
+                Set.of(),
+                elections,
+                LogConfig.defaults(),
+                Optional.empty());
     }
 
     @Test

@@ -136,7 +136,7 @@ final class LoneFollower implements DiskSpace, AutoCloseable {
     /// Accepts the next opening.
     StreamSession accept(LeaderMessage.Progress progress) throws InterruptedException {
         var session = next(FollowerMessage.Open.class).session();
-        send(new LeaderMessage.Accepted(session, progress, Offset.ZERO), () -> {});
+        send(new LeaderMessage.Accepted(session, progress, Offset.ZERO, Optional.empty()), () -> {});
         return session;
     }
 

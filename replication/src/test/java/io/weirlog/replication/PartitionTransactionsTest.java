@@ -79,7 +79,8 @@ class PartitionTransactionsTest {
                                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
                                 result::complete,
                                 Optional.of(new InTransaction.Part(this::ask)),
-                                false));
+                                false,
+                                Optional.empty()));
         return result;
     }
 

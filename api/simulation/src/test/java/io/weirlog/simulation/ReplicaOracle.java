@@ -332,7 +332,7 @@ final class ReplicaOracle {
             switch (life.get().view(id).orElse(new PartitionView.Closed())) {
                 case PartitionView.Leading(var epoch, var _, var _, var log) ->
                     checkComplete(new Copy(life.get(), id), log, epoch, "is in sync or eligible");
-                case PartitionView.Following(var _, var epoch, var _, var log) ->
+                case PartitionView.Following(var epoch, var _, var log) ->
                     checkComplete(new Copy(life.get(), id), log, epoch, "is in sync or eligible");
                 case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> {}
             }

@@ -84,7 +84,8 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
                         transaction.producer.epoch(),
                         partition,
                         transaction.rises)),
-                false);
+                false,
+                Optional.empty());
     }
 
     private CompletableFuture<Result<Boolean>> judge(SimLife life, AppendResult result) {

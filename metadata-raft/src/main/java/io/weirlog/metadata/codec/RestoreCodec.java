@@ -25,7 +25,7 @@ final class RestoreCodec {
                 .setBackup(origin.backup())
                 .setCheckpointMillis(origin.checkpointMillis())
                 .setSourceName(origin.sourceName())
-                .setSource(ArchiveCodec.encoded(new TopicArchive(origin.source(), origin.heads())))
+                .setSource(ArchiveCodec.encoded(new TopicArchive(origin.source(), origin.heads(), Optional.empty())))
                 .setFinished(origin.finished());
         origin.folders().forEach(folder -> record.addFolders(Fields.bytes(folder.value())));
         return record.build();

@@ -56,29 +56,6 @@ public sealed interface MetadataCommand {
             directories = List.copyOf(directories);
             generations = Collections.unmodifiableMap(new TreeMap<>(generations));
         }
-
-        /// A broker of the first feature level that reports nothing of its previous run or its directories.
-        public RegisterBroker(
-                RequestId requestId,
-                BrokerId brokerId,
-                UUID incarnation,
-                Optional<String> rack,
-                Map<String, Endpoint> endpoints,
-                boolean fenced) {
-            this(
-                    requestId,
-                    brokerId,
-                    incarnation,
-                    rack,
-                    endpoints,
-                    fenced,
-                    Optional.empty(),
-                    List.of(),
-                    FeatureRange.FIRST,
-                    Optional.empty(),
-                    Map.of(),
-                    OptionalLong.empty());
-        }
     }
 
     /// Fences a broker that has failed or is stopping.

@@ -17,12 +17,8 @@ public record TopicArchive(TopicId id, Map<Integer, ArchiveHead> heads, Optional
         heads = heads instanceof TreePMap<Integer, ArchiveHead> ? heads : TreePMap.from(heads);
     }
 
-    public TopicArchive(TopicId id, Map<Integer, ArchiveHead> heads) {
-        this(id, heads, Optional.empty());
-    }
-
     public static TopicArchive empty(TopicId id) {
-        return new TopicArchive(id, TreePMap.<Integer, ArchiveHead>empty());
+        return new TopicArchive(id, TreePMap.empty(), Optional.empty());
     }
 
     public TopicArchive withHeads(Map<Integer, ArchiveHead> changed) {

@@ -71,7 +71,13 @@ class CodecTest {
             INCARNATION,
             Optional.of("r1"),
             Map.of("client", new Endpoint("h", 7171), "a", new Endpoint("g", 1)),
-            true);
+            true,
+            Optional.empty(),
+            List.of(),
+            FeatureRange.FIRST,
+            Optional.empty(),
+            Map.of(),
+            OptionalLong.empty());
     private static final MetadataCommand CREATE = new MetadataCommand.CreateTopic(
             REQUEST, "t", TOPIC, 3, 1, Map.of("retention.ms", "1", "durability", "fsync"));
 

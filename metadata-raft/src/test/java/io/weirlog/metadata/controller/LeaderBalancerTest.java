@@ -20,9 +20,11 @@ import io.weirlog.metadata.controller.LeaderBalancer.Rules;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -58,7 +60,13 @@ class LeaderBalancerTest {
                     new UUID(2, broker),
                     Optional.empty(),
                     Map.of("client", new Endpoint("broker-" + broker, 7171)),
-                    false));
+                    false,
+                    Optional.empty(),
+                    List.of(),
+                    FeatureRange.FIRST,
+                    Optional.empty(),
+                    Map.of(),
+                    OptionalLong.empty()));
         }
     }
 

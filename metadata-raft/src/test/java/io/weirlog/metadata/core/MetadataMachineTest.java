@@ -20,10 +20,12 @@ import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -327,7 +329,19 @@ class MetadataMachineTest {
     }
 
     private static RegisterBroker registration(Optional<String> rack, Map<String, Endpoint> endpoints) {
-        return new RegisterBroker(Commands.request(), ONE, new UUID(0, 1), rack, endpoints, false);
+        return new RegisterBroker(
+                Commands.request(),
+                ONE,
+                new UUID(0, 1),
+                rack,
+                endpoints,
+                false,
+                Optional.empty(),
+                List.of(),
+                FeatureRange.FIRST,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty());
     }
 
     private void brokers(int... ids) {

@@ -13,6 +13,7 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.ReplicaMove;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -214,7 +216,13 @@ class ReassignmentPlanTest {
                 new UUID(7, broker),
                 Optional.of(rack),
                 Map.of("client", new Endpoint("host", 7171)),
-                false));
+                false,
+                Optional.empty(),
+                List.of(),
+                FeatureRange.FIRST,
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty()));
     }
 
     private void create(String name, List<List<Integer>> replicas) {

@@ -11,6 +11,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.Endpoint;
+import io.weirlog.metadata.image.FeatureRange;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +105,13 @@ class KilledProcessTest {
                         UUID.randomUUID(),
                         Optional.empty(),
                         Map.of("client", new Endpoint("localhost", 7171)),
-                        false))
+                        false,
+                        Optional.empty(),
+                        List.of(),
+                        FeatureRange.FIRST,
+                        Optional.empty(),
+                        Map.of(),
+                        OptionalLong.empty()))
                 .get(10, TimeUnit.SECONDS);
         int underWayMax = 8;
         var underWay = new Semaphore(underWayMax);

@@ -43,31 +43,6 @@ public record AppendCommand(
         Invariant.check(!imported || expectedBaseOffset.isPresent(), "an import to no offset");
     }
 
-    public AppendCommand(
-            ReceivedPayload batch,
-            int offsetCount,
-            Acks acks,
-            Optional<Offset> expectedBaseOffset,
-            Optional<LeaderEpoch> epoch,
-            boolean imported,
-            long deadlineNanos,
-            Consumer<AppendResult> completion,
-            Optional<InTransaction> transaction,
-            boolean startsAnywhere) {
-        this(
-                batch,
-                offsetCount,
-                acks,
-                expectedBaseOffset,
-                epoch,
-                imported,
-                deadlineNanos,
-                completion,
-                transaction,
-                startsAnywhere,
-                Optional.empty());
-    }
-
     /// Creates an ordinary, non-transactional append that is valid in any leader epoch.
     public AppendCommand(
             ReceivedPayload batch,
@@ -86,7 +61,8 @@ public record AppendCommand(
                 deadlineNanos,
                 completion,
                 Optional.empty(),
-                false);
+                false,
+                Optional.empty());
     }
 
     /// Returns a copy that skips the transaction check, because its transaction is confirmed to be open.

@@ -34,7 +34,8 @@ public final class MarkerAppend implements InTransaction, Consumer<AppendResult>
                 deadlineNanos,
                 this,
                 Optional.of(this),
-                false);
+                false,
+                Optional.empty());
     }
 
     public CompletableFuture<MarkerAppendResult> outcome() {

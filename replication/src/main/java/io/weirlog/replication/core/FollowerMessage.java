@@ -25,18 +25,7 @@ public sealed interface FollowerMessage {
             Offset logEnd,
             Offset droppedDeletesEnd,
             boolean answersProbes)
-            implements FollowerMessage {
-        /// Creates the message of a follower that answers probes, as this version does.
-        public Open(
-                StreamSession session,
-                LeaderEpoch leaderEpoch,
-                BrokerEpoch brokerEpoch,
-                Optional<LeaderEpoch> lastEpoch,
-                Offset logEnd,
-                Offset droppedDeletesEnd) {
-            this(session, leaderEpoch, brokerEpoch, lastEpoch, logEnd, droppedDeletesEnd, true);
-        }
-    }
+            implements FollowerMessage {}
 
     /// The follower has stored the records before `end` with the topic's durability.
     record Ack(StreamSession session, Offset end) implements FollowerMessage {}

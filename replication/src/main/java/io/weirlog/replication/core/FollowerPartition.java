@@ -12,6 +12,7 @@ import io.weirlog.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// A follower of one partition in one leader epoch: makes its log a prefix of the leader's, then keeps up with it.
 ///
@@ -209,7 +210,8 @@ public class FollowerPartition {
                 options.brokerEpoch(),
                 log.latestEpoch(),
                 log.end(),
-                log.droppedDeletesEnd())));
+                log.droppedDeletesEnd(),
+                true)));
     }
 
     private void onAccepted(LeaderMessage.Accepted accepted, List<FollowerEffect> effects) {
@@ -245,7 +247,8 @@ public class FollowerPartition {
             giveUp(effects);
             return;
         }
-        var rest = new LeaderMessage.Accepted(session, accepted.progress(), accepted.droppedDeletesEnd());
+        var rest = new LeaderMessage.Accepted(
+                session, accepted.progress(), accepted.droppedDeletesEnd(), Optional.empty());
         effects.add(new FollowerEffect.RestoreProducers(producers, new FollowerEvent.Received(rest)));
     }
 

@@ -20,11 +20,7 @@ public sealed interface LeaderMessage {
             Progress progress,
             Offset droppedDeletesEnd,
             Optional<List<ProducerTable.Entry>> producers)
-            implements LeaderMessage {
-        public Accepted(StreamSession session, Progress progress, Offset droppedDeletesEnd) {
-            this(session, progress, droppedDeletesEnd, Optional.empty());
-        }
-    }
+            implements LeaderMessage {}
 
     /// The follower's log has records that the leader's has not. The leader's last epoch that is not after the
     /// follower's is `epoch`, and its records end at `end` (KIP-101, KIP-279). The follower truncates and reopens.

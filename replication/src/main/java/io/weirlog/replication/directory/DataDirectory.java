@@ -11,12 +11,9 @@ import java.util.UUID;
 /// @param id the id by which the metadata know it; empty if it could not be read
 /// @param advice present if the remedy for the problem is known
 public record DataDirectory(Path path, Optional<String> problem, Optional<UUID> id, Optional<DirectoryAdvice> advice) {
-    public DataDirectory(Path path, Optional<String> problem, Optional<UUID> id) {
-        this(path, problem, id, Optional.empty());
-    }
 
     public DataDirectory(Path path, Optional<String> problem) {
-        this(path, problem, Optional.empty());
+        this(path, problem, Optional.empty(), Optional.empty());
     }
 
     public static DataDirectory of(Path path) {

@@ -42,17 +42,6 @@ public record PartitionAssignment(
         adding = Set.copyOf(adding);
     }
 
-    public PartitionAssignment(
-            TopicPartition id,
-            String topic,
-            Optional<BrokerId> leader,
-            PartitionMetadata metadata,
-            Set<BrokerId> adding,
-            Elections elections,
-            LogConfig logConfig) {
-        this(id, topic, leader, metadata, adding, elections, logConfig, Optional.empty());
-    }
-
     /// Creates the assignment of a partition without a running reassignment.
     public PartitionAssignment(
             TopicPartition id,
@@ -60,7 +49,7 @@ public record PartitionAssignment(
             Optional<BrokerId> leader,
             PartitionMetadata metadata,
             LogConfig logConfig) {
-        this(id, topic, leader, metadata, Set.of(), Elections.IN_SYNC_ONLY, logConfig);
+        this(id, topic, leader, metadata, Set.of(), Elections.IN_SYNC_ONLY, logConfig, Optional.empty());
     }
 
     /// Creates the assignment of a new partition whose only replica is its leader.

@@ -1,7 +1,6 @@
 package io.weirlog.replication.partition;
 
 import io.weirlog.common.ArchiveHead;
-import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.PartitionLog;
@@ -49,10 +48,9 @@ public sealed interface PartitionView {
     /// Another broker leads the partition, or none, and this one has a copy.
     ///
     /// @param highWatermark the leader's high watermark, as far as this broker knows it
-    record Following(Optional<BrokerId> leader, LeaderEpoch epoch, Offset highWatermark, PartitionLog log)
-            implements PartitionView {
+    record Following(LeaderEpoch epoch, Offset highWatermark, PartitionLog log) implements PartitionView {
         Following withHighWatermark(Offset newHighWatermark) {
-            return new Following(leader, epoch, newHighWatermark, log);
+            return new Following(epoch, newHighWatermark, log);
         }
 
         /// The archive head of a tiered partition. If this broker's metadata lag, it may end before the log begins.

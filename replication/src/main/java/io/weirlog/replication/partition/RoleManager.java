@@ -111,8 +111,7 @@ final class RoleManager implements RoleContext {
             promote(assignment, openLog);
             return;
         }
-        published.publish(new PartitionView.Following(
-                assignment.leader(), assignment.leaderEpoch(), published.highWatermark(), openLog));
+        published.publish(new PartitionView.Following(assignment.leaderEpoch(), published.highWatermark(), openLog));
         follow(openLog);
         if (assignment.leader().isEmpty()
                 && !assignment.isComplete(services.self())
@@ -174,8 +173,7 @@ final class RoleManager implements RoleContext {
             published.know(openLog.logStartOffset());
         }
         if (roleIsMissing || !(published.current() instanceof PartitionView.Opening)) {
-            published.publish(new PartitionView.Following(
-                    Optional.empty(), promoted.leaderEpoch(), published.highWatermark(), openLog));
+            published.publish(new PartitionView.Following(promoted.leaderEpoch(), published.highWatermark(), openLog));
         }
         if (roleIsMissing) {
             return;
@@ -371,8 +369,8 @@ final class RoleManager implements RoleContext {
         }
         LOG.warn("{} tries again: {}", host.name(), limit.getMessage());
         roleIsMissing = true;
-        published.publish(new PartitionView.Following(
-                Optional.empty(), host.assignment().leaderEpoch(), published.highWatermark(), openLog.get()));
+        published.publish(
+                new PartitionView.Following(host.assignment().leaderEpoch(), published.highWatermark(), openLog.get()));
         host.signalIfSettled();
     }
 

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Real logs that are compacted and follow each other, without brokers around them.
@@ -114,7 +115,10 @@ final class CompactedReplicas {
         return switch (DivergenceCheck.of(leader, open.lastEpoch(), open.logEnd(), open.droppedDeletesEnd())) {
             case DivergenceCheck.Prefix() ->
                 new LeaderMessage.Accepted(
-                        session, new LeaderMessage.Progress(leader.end(), leader.start()), leader.droppedDeletesEnd());
+                        session,
+                        new LeaderMessage.Progress(leader.end(), leader.start()),
+                        leader.droppedDeletesEnd(),
+                        Optional.empty());
             case DivergenceCheck.Diverged(var epoch, var end) -> new LeaderMessage.Diverged(session, epoch, end);
             case DivergenceCheck.StartOver(var start) -> new LeaderMessage.StartOver(session, start);
         };

@@ -171,7 +171,10 @@ class DivergenceTest {
                 switch (DivergenceCheck.of(leader, open.lastEpoch(), open.logEnd(), open.droppedDeletesEnd())) {
                     case DivergenceCheck.Prefix() ->
                         new LeaderMessage.Accepted(
-                                session, new LeaderMessage.Progress(Offset.ZERO, leader.start()), Offset.ZERO);
+                                session,
+                                new LeaderMessage.Progress(Offset.ZERO, leader.start()),
+                                Offset.ZERO,
+                                Optional.empty());
                     case DivergenceCheck.Diverged(var epoch, var end) ->
                         new LeaderMessage.Diverged(session, epoch, end);
                     case DivergenceCheck.StartOver(var start) -> new LeaderMessage.StartOver(session, start);

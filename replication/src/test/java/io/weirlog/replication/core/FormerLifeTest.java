@@ -48,7 +48,8 @@ class FormerLifeTest {
                         new BrokerEpoch(2),
                         Optional.of(PlainLog.EPOCH),
                         new Offset(100),
-                        Offset.ZERO)));
+                        Offset.ZERO,
+                        true)));
         leader.step(new LeaderEvent.FollowerAcked(FOLLOWER, new FollowerMessage.Ack(SESSION, new Offset(100))));
         assertEquals(new Offset(10), leader.highWatermark());
         leader.step(new LeaderEvent.ProofWanted(1));

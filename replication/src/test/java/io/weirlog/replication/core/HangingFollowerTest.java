@@ -63,7 +63,8 @@ class HangingFollowerTest {
                         new BrokerEpoch(1),
                         Optional.of(PlainLog.EPOCH),
                         log.end(),
-                        Offset.ZERO)));
+                        Offset.ZERO,
+                        true)));
         leader.step(acked(log.end));
     }
 

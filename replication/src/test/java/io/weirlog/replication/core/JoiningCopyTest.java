@@ -28,7 +28,8 @@ class JoiningCopyTest {
         var progress = new LeaderMessage.Progress(new Offset(watermark), Offset.ZERO);
         return step(
                 follower,
-                new FollowerEvent.Received(new LeaderMessage.Accepted(follower.session(), progress, Offset.ZERO)));
+                new FollowerEvent.Received(
+                        new LeaderMessage.Accepted(follower.session(), progress, Offset.ZERO, Optional.empty())));
     }
 
     private List<String> appendUpTo(FollowerPartition follower, long end) {

@@ -63,7 +63,8 @@ class ResumedLeaderTest {
                         new BrokerEpoch(1),
                         Optional.of(PlainLog.EPOCH),
                         log.end(),
-                        Offset.ZERO)));
+                        Offset.ZERO,
+                        true)));
     }
 
     private static LeaderEvent acked(long end) {

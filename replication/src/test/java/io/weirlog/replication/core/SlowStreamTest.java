@@ -6,6 +6,7 @@ import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// The leader's answer to an opening waits behind the records of other partitions, for longer than a follower waits
@@ -30,7 +31,7 @@ class SlowStreamTest {
         for (var effect : follower.step(event)) {
             if (effect instanceof FollowerEffect.Send(FollowerMessage.Open open)) {
                 var progress = new LeaderMessage.Progress(log.end(), log.start());
-                var accepted = new LeaderMessage.Accepted(open.session(), progress, Offset.ZERO);
+                var accepted = new LeaderMessage.Accepted(open.session(), progress, Offset.ZERO, Optional.empty());
                 onTheirWay.add(new Answer(nowMillis + ANSWER_MILLIS, accepted));
             }
         }

@@ -74,7 +74,8 @@ class FollowerStreamsTest {
                         new BrokerEpoch(1),
                         Optional.empty(),
                         Offset.ZERO,
-                        Offset.ZERO));
+                        Offset.ZERO,
+                        true));
     }
 
     /// Otherwise the leader would answer over the stream that is dead, and the follower wait until it asks again.

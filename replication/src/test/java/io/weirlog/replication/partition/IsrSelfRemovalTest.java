@@ -56,7 +56,8 @@ class IsrSelfRemovalTest {
                 base.metadata(),
                 Set.of(),
                 new PartitionAssignment.Elections(Set.of(new BrokerId(eligible)), unclean, Optional.empty()),
-                base.logConfig());
+                base.logConfig(),
+                Optional.empty());
     }
 
     private static void assertAsksEvery(long millis, PartitionAssignment assignment) {

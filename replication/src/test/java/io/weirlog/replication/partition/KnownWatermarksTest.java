@@ -130,7 +130,7 @@ class KnownWatermarksTest {
     }
 
     private PartitionView following(long highWatermark) {
-        return new PartitionView.Following(Optional.empty(), new LeaderEpoch(0), new Offset(highWatermark), log);
+        return new PartitionView.Following(new LeaderEpoch(0), new Offset(highWatermark), log);
     }
 
     /// It was cut, and its disk was full when that should have been noted.

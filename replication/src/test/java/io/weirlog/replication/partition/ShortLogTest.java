@@ -54,7 +54,8 @@ class ShortLogTest {
                 new PartitionMetadata(new LeaderEpoch(1), 1, brokers(replicas), brokers(inSync), 1, Map.of()),
                 Set.copyOf(brokers(adding)),
                 new PartitionAssignment.Elections(Set.copyOf(brokers(eligible)), unclean, Optional.empty()),
-                LogConfig.defaults());
+                LogConfig.defaults(),
+                Optional.empty());
         var missing = new ShortLog(
                 Path.of("orders-0"), Optional.empty(), saved ? Optional.of(new Offset(10)) : Optional.empty());
         assertEquals(serves, missing.mayServe(assignment, new BrokerId(1)));

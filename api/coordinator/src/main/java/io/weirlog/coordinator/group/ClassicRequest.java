@@ -86,9 +86,5 @@ public sealed interface ClassicRequest {
         public Commit {
             offsets = List.copyOf(offsets);
         }
-
-        public Commit(GroupId group, Optional<Ref> by, List<GroupRequest.OffsetCommit> offsets) {
-            this(group, by, offsets, Optional.empty());
-        }
     }
 }

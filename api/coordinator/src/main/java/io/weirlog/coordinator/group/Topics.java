@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /// All topics of the cluster as the metadata have them at one index.
 public final class Topics {
     /// The initial value, before any metadata have arrived.
-    public static final Topics NONE = new Topics(0, Map.of());
+    public static final Topics NONE = new Topics(0, Map.of(), false);
 
     private final long metadataIndex;
     private final boolean recovering;
@@ -25,10 +25,6 @@ public final class Topics {
         public Topic {
             Invariant.check(partitions > 0, "topic %s with %s partitions", id, partitions);
         }
-    }
-
-    public Topics(long metadataIndex, Map<String, Topic> byName) {
-        this(metadataIndex, byName, false);
     }
 
     /// @param recovering whether the cluster is recovering from rolled-back metadata; no offset may expire meanwhile

@@ -172,7 +172,7 @@ final class ClassicBench {
 
     Call commit(Optional<ClassicRequest.Ref> by, int partition, long offset) {
         var commit = new GroupRequest.OffsetCommit(GroupBench.orders(partition), offset, OptionalInt.empty(), "");
-        return ask(new ClassicRequest.Commit(GROUP, by, List.of(commit)));
+        return ask(new ClassicRequest.Commit(GROUP, by, List.of(commit), Optional.empty()));
     }
 
     /// Time passes, in which these members send heartbeats.

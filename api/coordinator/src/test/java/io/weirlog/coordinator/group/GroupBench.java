@@ -67,7 +67,7 @@ final class GroupBench {
     }
 
     static Topics topics(long index, Map<String, Topics.Topic> topics) {
-        return new Topics(index, topics);
+        return new Topics(index, topics, false);
     }
 
     static MemberId member(String name) {

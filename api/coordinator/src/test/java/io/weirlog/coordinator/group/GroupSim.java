@@ -238,7 +238,7 @@ final class GroupSim {
     }
 
     Topics currentTopics() {
-        return new Topics(metadataIndex, topics);
+        return new Topics(metadataIndex, topics, false);
     }
 
     /// Sends a request to a broker; just one of the two is called.

@@ -324,7 +324,7 @@ final class SimClassicMember implements SimProcess {
                 var offset = sim.oracle().committing(GroupSim.GROUP, partition, by);
                 commits.add(new GroupRequest.OffsetCommit(partition, offset, OptionalInt.empty(), ""));
             }
-            ask(new ClassicRequest.Commit(GroupSim.GROUP, Optional.of(ref()), commits), reply -> {
+            ask(new ClassicRequest.Commit(GroupSim.GROUP, Optional.of(ref()), commits, Optional.empty()), reply -> {
                 if (reply instanceof GroupReply.PartitionResults(var results)) {
                     for (int i = 0; i < results.size(); i++) {
                         if (results.get(i).isEmpty()) {

@@ -28,7 +28,7 @@ final class SimTopics {
     }
 
     private void publish() {
-        history.add(new Topics(history.size(), byName).withQueueControls(controls));
+        history.add(new Topics(history.size(), byName, false).withQueueControls(controls));
     }
 
     Topics now() {

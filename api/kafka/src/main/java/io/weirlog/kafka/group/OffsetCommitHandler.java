@@ -169,12 +169,13 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
             return commit(calls, asConsumer);
         }
         var by = committer(member, epoch, request.groupInstanceId());
-        return calls.ask(new ClassicRequest.Commit(group, by, offsets)).exceptionallyCompose(failure -> {
-            var error = GroupErrors.of(failure);
-            return mayBeConsumer && error instanceof UnknownMemberIdException
-                    ? commit(calls, asConsumer)
-                    : CompletableFuture.failedFuture(error);
-        });
+        return calls.ask(new ClassicRequest.Commit(group, by, offsets, Optional.empty()))
+                .exceptionallyCompose(failure -> {
+                    var error = GroupErrors.of(failure);
+                    return mayBeConsumer && error instanceof UnknownMemberIdException
+                            ? commit(calls, asConsumer)
+                            : CompletableFuture.failedFuture(error);
+                });
     }
 
     private static CompletableFuture<GroupReply> commit(GroupCalls calls, GroupRequest.CommitOffsets asConsumer) {

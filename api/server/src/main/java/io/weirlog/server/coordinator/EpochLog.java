@@ -165,7 +165,8 @@ final class EpochLog {
                         clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(APPEND_WAIT_MILLIS_MAX),
                         result -> turns.execute(() -> appended(result)),
                         Optional.empty(),
-                        false));
+                        false,
+                        Optional.empty()));
     }
 
     private void appended(AppendResult result) {

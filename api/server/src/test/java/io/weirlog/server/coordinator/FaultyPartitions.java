@@ -66,7 +66,8 @@ public final class FaultyPartitions implements CoordinatorPartitions {
                         command.deadlineNanos(),
                         result -> command.completion().accept(isLost ? forgotten : result),
                         Optional.empty(),
-                        false));
+                        false,
+                        Optional.empty()));
     }
 
     @Override

@@ -42,7 +42,7 @@ class GroupResponsesTest {
     @Test
     void classicMembersAreDescribed() {
         machine.step(new GroupEvent.Loaded(new Moment(1_000, 1_000)));
-        machine.step(new GroupEvent.TopicsChanged(new Moment(1_000, 1_000), new Topics(1, Map.of())));
+        machine.step(new GroupEvent.TopicsChanged(new Moment(1_000, 1_000), new Topics(1, Map.of(), false)));
         var metadata = new ClassicMetadata(
                 Optional.of(new InstanceId("host-1")),
                 "app",

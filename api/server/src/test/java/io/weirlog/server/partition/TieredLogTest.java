@@ -128,7 +128,7 @@ class TieredLogTest {
 
     @Test
     void aFollowerOfAnotherHistoryServesNothing() {
-        var view = new PartitionView.Following(Optional.empty(), CURRENT, END, log.local());
+        var view = new PartitionView.Following(CURRENT, END, log.local());
         assertTrue(ReplicaRead.covers(view, 20));
 
         var tier = log.local().tier();

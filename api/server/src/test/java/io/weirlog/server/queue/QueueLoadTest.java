@@ -47,7 +47,8 @@ class QueueLoadTest {
     private static final int OPEN = 100_000;
     private static final int SINGLES = (int) Math.min(300_000, SETTLEMENTS / 50);
     private static final String QUEUE = "mail";
-    private static final Topics TOPICS = new Topics(1, Map.of(QUEUE, new Topics.Topic(new TopicId(new UUID(1, 1)), 1)));
+    private static final Topics TOPICS =
+            new Topics(1, Map.of(QUEUE, new Topics.Topic(new TopicId(new UUID(1, 1)), 1)), false);
     private static final Moment NOW = new Moment(0, 1_800_000_000_000L);
     private static final LeaderEpoch EPOCH = new LeaderEpoch(1);
 

@@ -29,8 +29,8 @@ class FollowResponsesTest {
         aliases.draw(ID);
         var responses = new FollowResponses(aliases);
         var last = new ProducerTable.Appended(4, 5, 10, 11, 99);
-        var producer =
-                new ProducerTable.Entry(7, (short) 1, Optional.of(last), 99, OptionalInt.of(2), OptionalLong.of(8));
+        var producer = new ProducerTable.Entry(
+                7, (short) 1, Optional.of(last), 99, OptionalInt.of(2), OptionalLong.of(8), List.of());
         var withEarlier = producer.withEarlier(List.of(new ProducerTable.Appended(1, 3, 2, 4, 98)));
         var progress = new LeaderMessage.Progress(new Offset(20), Offset.ZERO);
         for (var producers : List.<Optional<List<ProducerTable.Entry>>>of(

@@ -71,7 +71,8 @@ class SettledPositionsTest {
     private static MetadataImage archivedTo(long end) {
         var brokers = List.of(new BrokerId(1));
         var partition = new PartitionImage(0, brokers, brokers, Optional.of(brokers.getFirst()), new LeaderEpoch(0), 0);
-        var archive = new TopicArchive(OUT, Map.of(0, ArchiveHead.emptyAt(new Offset(end), Optional.empty(), 1)));
+        var archive = new TopicArchive(
+                OUT, Map.of(0, ArchiveHead.emptyAt(new Offset(end), Optional.empty(), 1)), Optional.empty());
         return MetadataImage.of(MetadataState.EMPTY.evolve(
                 new MetadataEvent.TopicCreated(new TopicImage("out", OUT, List.of(partition), Map.of(), archive))));
     }

@@ -101,7 +101,7 @@ public final class BrokerDirectories implements AutoCloseable {
             }
             opened.add(BrokerDirectory.open(root, owner));
             directories.add(new DataDirectory(
-                    partitions, Optional.empty(), Optional.of(opened.getLast().id())));
+                    partitions, Optional.empty(), Optional.of(opened.getLast().id()), Optional.empty()));
         } catch (IOException e) {
             LOG.error("the data directory {} cannot be used: its partitions stay offline", root, e);
             directories.add(new DataDirectory(partitions, Optional.of(e.toString())));
