@@ -70,7 +70,6 @@ final class DeleteOrder {
         return batch.baseOffset() < limits.notedEnd();
     }
 
-    /// Records that a batch keeps its deletes.
     void keeps(RecordBatch batch) {
         var horizonMillis = batch.hasDeleteHorizon() ? batch.baseTimestamp() : limits.newHorizonMillis();
         // A horizon from an earlier, longer retention must not block the deletes after it.

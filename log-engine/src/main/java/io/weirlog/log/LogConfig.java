@@ -88,7 +88,6 @@ public record LogConfig(
         return importing || held;
     }
 
-    /// Whether the log stamps the time of the append on its batches.
     public boolean stampsAppendTime() {
         return timestampType == TimestampType.LOG_APPEND_TIME && !importing;
     }

@@ -89,7 +89,6 @@ final class OffsetIndex {
         return Bisection.first(0, entries, i -> position(i) > position);
     }
 
-    /// The last offset of the batch of an entry.
     long lastOffset(int entry) {
         return baseOffset + relativeOffset(entry);
     }

@@ -49,7 +49,6 @@ final class OffsetMap implements AutoCloseable {
         return keys;
     }
 
-    /// Whether `moreKeys` new keys fit.
     boolean hasRoomFor(int moreKeys) {
         return keys + moreKeys <= keysMax;
     }

@@ -30,7 +30,6 @@ final class ProducerSnapshots {
     private static final int BYTES_MAX = 64 << 20;
 
     private final LogContext context;
-    /// The offsets of the existing snapshots.
     private final TreeSet<Long> offsets = new TreeSet<>();
 
     private final Set<Long> copied = new HashSet<>();

@@ -80,7 +80,6 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         this.indexFiles = new IndexFiles(context, this);
     }
 
-    /// Returns an active segment with the given indexes.
     static Segment active(LogContext context, long baseOffset, SegmentIndexes indexes) {
         var segment = new Segment(context, baseOffset, null);
         segment.indexes = indexes;

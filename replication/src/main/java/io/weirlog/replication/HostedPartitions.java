@@ -87,7 +87,6 @@ public final class HostedPartitions {
         return find(id).flatMap(PartitionHost::soundLog);
     }
 
-    /// Returns the published view of each partition.
     public List<PartitionView> views() {
         return all().stream().map(PartitionHost::view).toList();
     }
@@ -125,7 +124,6 @@ public final class HostedPartitions {
         return hosts.size();
     }
 
-    /// Returns the shard that owns a partition with this placement.
     Shard shardOf(TopicPartition id, Placement placement) {
         var own = placement instanceof Placement.In(var directory)
                 ? Objects.requireNonNull(owners.get(StorageFailures.folderOf(directory)), "a data directory in use")

@@ -53,7 +53,6 @@ final class ProducerBatch {
     private boolean stamped;
     private Optional<ProducerNumbers> numbers = Optional.empty();
 
-    /// The encoding settings and the source of arrays.
     record Encoding(Compression compression, boolean isTransactional, ArraySource arrays) {}
 
     /// @param initialBytes the initial capacity in bytes

@@ -18,7 +18,6 @@ public final class DeletedDirectory {
 
     private DeletedDirectory() {}
 
-    /// Whether a name is that of such a directory.
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();
     }

@@ -67,7 +67,6 @@ public interface ObjectStore extends AutoCloseable {
         return sink.toByteArray();
     }
 
-    /// Passes each page of a folder to `visitor`.
     default void forEachPage(String folder, PageVisitor visitor) throws IOException {
         var token = Optional.<String>empty();
         do {

@@ -33,7 +33,6 @@ public record AccessRule(
         return principalType == PrincipalType.ROLE;
     }
 
-    /// Returns a copy of this rule for the given role.
     public AccessRule forRole(String role) {
         return new AccessRule(resource, PrincipalType.ROLE, role, host, operation, allow);
     }

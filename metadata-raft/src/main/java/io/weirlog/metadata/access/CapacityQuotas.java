@@ -14,7 +14,6 @@ public final class CapacityQuotas {
 
     private final TreePMap<CapacitySubject, CapacityQuota> quotas;
 
-    /// One limit on the topics with a prefix.
     public record TopicLimit(CapacitySubject.Topics topics, CapacityKey key, long max, Optional<String> owner) {}
 
     private CapacityQuotas(TreePMap<CapacitySubject, CapacityQuota> quotas) {
@@ -37,7 +36,6 @@ public final class CapacityQuotas {
                 .flatMap(quota -> quota.limit(CapacityKey.CONNECTIONS));
     }
 
-    /// Returns the number of prefixes that have a quota.
     public int prefixCount() {
         return quotas.tailMap(ALL_TOPICS, true).size();
     }

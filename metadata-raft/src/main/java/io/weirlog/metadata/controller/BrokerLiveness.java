@@ -114,7 +114,6 @@ public final class BrokerLiveness {
 
         record Propose(BrokerId broker, BrokerEpoch epoch, Step step) implements Effect {}
 
-        /// Fences all these brokers with one command.
         record FenceTogether(List<BrokerLife> lives) implements Effect {
             public FenceTogether {
                 lives = List.copyOf(lives);

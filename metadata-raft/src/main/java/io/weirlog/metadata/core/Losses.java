@@ -14,7 +14,6 @@ import java.util.Set;
 record Losses(Set<BrokerId> doubtful, Set<BrokerId> incomplete, Set<BrokerId> logless, Set<BrokerId> renewed) {
     static final Losses NONE = new Losses(Set.of(), Set.of(), Set.of(), Set.of());
 
-    /// Returns the losses of a restarted broker.
     static Losses ofNewLife(BrokerId broker, PreviousShutdown end) {
         var one = Set.of(broker);
         return switch (end) {

@@ -170,7 +170,6 @@ public final class MetadataState {
         return topics.load(broker);
     }
 
-    /// Whether a broker may be given new replicas.
     public boolean acceptsReplicas(BrokerId broker) {
         var image = brokers().get(broker);
         return image != null && isServing(broker) && !image.isCordoned();

@@ -78,7 +78,6 @@ public sealed interface TopicConfigType {
         }
     }
 
-    /// One of `values`.
     record OneOf(List<String> values) implements TopicConfigType {
         public OneOf {
             values = List.copyOf(values);

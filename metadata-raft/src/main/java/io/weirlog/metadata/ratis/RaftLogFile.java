@@ -48,7 +48,6 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         entries = List.copyOf(entries);
     }
 
-    /// One entry of the log.
     public sealed interface Entry {
         long index();
 

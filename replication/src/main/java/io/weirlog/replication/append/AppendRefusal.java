@@ -62,7 +62,6 @@ public sealed interface AppendRefusal {
     /// The batch belongs to a transaction and the append names none, or the other way round.
     record Transactional() implements ByBroker {}
 
-    /// The topic is internal to the cluster.
     record InternalTopic() implements ByBroker {}
 
     /// The metadata have no such partition, or not any more.

@@ -16,7 +16,6 @@ public sealed interface LeaderEvent {
 
     record FollowerAcked(BrokerId follower, FollowerMessage.Ack ack) implements LeaderEvent {}
 
-    /// The follower has closed the partition.
     record FollowerClosed(BrokerId follower, FollowerMessage.Close close) implements LeaderEvent {}
 
     /// The stream to the follower's broker is gone.

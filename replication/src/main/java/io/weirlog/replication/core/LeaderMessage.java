@@ -44,7 +44,6 @@ public sealed interface LeaderMessage {
     /// The leader does not serve this follower.
     record Refused(StreamSession session, Reason reason, String message) implements LeaderMessage {}
 
-    /// The leader's high watermark and log start offset.
     record Progress(Offset highWatermark, Offset logStart) {}
 
     /// Why a follower is not served.

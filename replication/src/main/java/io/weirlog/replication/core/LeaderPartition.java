@@ -58,7 +58,6 @@ public class LeaderPartition {
 
     private final Options options;
     private final LogOutline log;
-    /// The first offset of this leader epoch.
     private final Offset epochStart;
 
     private final InSyncSet inSync;

@@ -32,7 +32,6 @@ public interface Execution {
 
     Timer timer();
 
-    /// Compacts logs.
     LogCleaner cleaner(CleanerConfig config, ReplicationClock clock);
 
     /// Waits until the signal has completed.

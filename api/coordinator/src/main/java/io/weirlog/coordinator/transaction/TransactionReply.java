@@ -11,7 +11,6 @@ public sealed interface TransactionReply {
     /// @param currentEpoch the producer's current epoch, present for `FENCED` and `ABORTED`
     record Refused(TransactionError reason, String message, Optional<Short> currentEpoch) implements TransactionReply {}
 
-    /// Answers Init.
     record Initialized(Producer producer) implements TransactionReply {}
 
     /// Answers Confirm: the transaction is open in all of the partitions.
