@@ -1,7 +1,6 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
-import io.weirlog.log.SequenceCheckResult.Accepted;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.TransactionMarker;
 import java.nio.ByteBuffer;
@@ -34,18 +33,7 @@ public final class ProducerAdmission {
         return new Offset(endOffset);
     }
 
-    /// Checks the next batch. If it is accepted, the caller must append it after those accepted earlier.
-    ///
-    /// @param batch one valid batch
-    public SequenceCheckResult judge(ByteBuffer batch) {
-        var verdict = look(batch);
-        if (verdict instanceof Accepted) {
-            take(batch);
-        }
-        return verdict;
-    }
-
-    /// Checks a batch like [#judge], but changes no state.
+    /// Checks one valid batch as the next after those taken. It changes no state.
     public SequenceCheckResult look(ByteBuffer batch) {
         var header = RecordBatch.of(batch);
         var state = header.hasProducer() ? stateOf(header.producerId()) : null;

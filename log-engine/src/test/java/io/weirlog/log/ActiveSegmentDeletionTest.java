@@ -71,7 +71,7 @@ class ActiveSegmentDeletionTest {
                 }
                 assertInstanceOf(
                         SequenceCheckResult.Duplicate.class,
-                        reopened.admission().judge(transactional()),
+                        reopened.admission().look(transactional()),
                         where);
                 assertTrue(reopened.admission().hasOpenTransaction(PRODUCER), where);
                 reopened.beginEpoch(TestLogs.EPOCH);

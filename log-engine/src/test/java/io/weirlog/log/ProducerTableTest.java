@@ -322,9 +322,10 @@ class ProducerTableTest {
                 for (var i = random.nextInt(8); i >= 0; i--) {
                     var batch = randomBatch(random, tableOf(log), end);
                     var verdict = tableOf(log).check(batch);
-                    assertEquals(verdict, admission.judge(batch.slice()), "seed " + seed);
+                    assertEquals(verdict, admission.look(batch.slice()), "seed " + seed);
                     verdicts.add(verdict.getClass());
                     if (verdict instanceof Accepted) {
+                        admission.take(batch.slice());
                         log.add(batch);
                         end = batch.nextOffset();
                     }

@@ -41,7 +41,7 @@ class ProducersAfterCrashTest {
         log.deleteRecordsBefore(new Offset(10));
         log = TestLogs.openLeader(directory, CONFIG);
         assertEquals(1, log.producers().size());
-        assertInstanceOf(SequenceCheckResult.Duplicate.class, log.admission().judge(batch(0)));
-        assertInstanceOf(SequenceCheckResult.Accepted.class, log.admission().judge(batch(1)));
+        assertInstanceOf(SequenceCheckResult.Duplicate.class, log.admission().look(batch(0)));
+        assertInstanceOf(SequenceCheckResult.Accepted.class, log.admission().look(batch(1)));
     }
 }

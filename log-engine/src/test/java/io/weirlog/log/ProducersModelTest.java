@@ -147,7 +147,8 @@ class ProducersModelTest {
             var buffers = new ArrayList<ByteBuffer>();
             for (var i = random.nextInt(4); i >= 0; i--) {
                 var batch = nextBatch();
-                if (admission.judge(batch) instanceof SequenceCheckResult.Accepted) {
+                if (admission.look(batch) instanceof SequenceCheckResult.Accepted) {
+                    admission.take(batch);
                     buffers.add(batch);
                     add(batch);
                 }

@@ -44,7 +44,7 @@ public final class Controllers {
                 .setNodeId(node.value())
                 .setAddress(address)
                 .build();
-        return ids(calls.call(QuorumServiceGrpc.getAddControllerMethod(), request, CHANGE_MAX)
+        return FromProto.brokerIds(calls.call(QuorumServiceGrpc.getAddControllerMethod(), request, CHANGE_MAX)
                 .getVoterNodeIdsList());
     }
 
@@ -55,7 +55,7 @@ public final class Controllers {
     public List<BrokerId> remove(BrokerId node) {
         var request =
                 RemoveControllerRequest.newBuilder().setNodeId(node.value()).build();
-        return ids(calls.call(QuorumServiceGrpc.getRemoveControllerMethod(), request, CHANGE_MAX)
+        return FromProto.brokerIds(calls.call(QuorumServiceGrpc.getRemoveControllerMethod(), request, CHANGE_MAX)
                 .getVoterNodeIdsList());
     }
 
@@ -81,10 +81,6 @@ public final class Controllers {
                 CHANGE_MAX,
                 piece -> data.writeBytes(piece.getData().toByteArray()));
         return data.toByteArray();
-    }
-
-    private static List<BrokerId> ids(List<Integer> ids) {
-        return ids.stream().map(BrokerId::new).toList();
     }
 
     private static ControllersDescription description(DescribeQuorumResponse answer) {

@@ -115,4 +115,8 @@ final class FromProto {
                 ElectedPartition.Outcome.NOT_AVAILABLE;
         };
     }
+
+    static List<BrokerId> brokerIds(List<Integer> ids) {
+        return ids.stream().map(BrokerId::new).toList();
+    }
 }

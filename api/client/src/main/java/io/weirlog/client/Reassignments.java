@@ -72,8 +72,8 @@ public final class Reassignments {
         return calls.call(AdminServiceGrpc.getPlanReassignmentMethod(), request, timeout).getMovesList().stream()
                 .map(move -> new ReplicaMove(
                         new PartitionRef(move.getTopic(), move.getPartition()),
-                        brokers(move.getCurrent().getBrokerIdsList()),
-                        brokers(move.getTarget().getBrokerIdsList())))
+                        FromProto.brokerIds(move.getCurrent().getBrokerIdsList()),
+                        FromProto.brokerIds(move.getTarget().getBrokerIdsList())))
                 .toList();
     }
 
@@ -128,9 +128,9 @@ public final class Reassignments {
         return answer.getReassignmentsList().stream()
                 .map(move -> new OngoingMove(
                         new PartitionRef(move.getTopic(), move.getPartition()),
-                        brokers(move.getReplicasList()),
-                        brokers(move.getAddingReplicasList()),
-                        brokers(move.getRemovingReplicasList())))
+                        FromProto.brokerIds(move.getReplicasList()),
+                        FromProto.brokerIds(move.getAddingReplicasList()),
+                        FromProto.brokerIds(move.getRemovingReplicasList())))
                 .toList();
     }
 
@@ -173,9 +173,5 @@ public final class Reassignments {
         var replicas = Replicas.newBuilder();
         brokers.forEach(broker -> replicas.addBrokerIds(broker.value()));
         return replicas.build();
-    }
-
-    private static List<BrokerId> brokers(List<Integer> ids) {
-        return ids.stream().map(BrokerId::new).toList();
     }
 }

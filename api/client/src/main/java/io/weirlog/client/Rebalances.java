@@ -94,7 +94,7 @@ public final class Rebalances {
         return Optional.of(new RebalanceStatus(
                 last.getId(),
                 last.getState(),
-                brokers(last.getRemovedBrokerIdsList()),
+                FromProto.brokerIds(last.getRemovedBrokerIdsList()),
                 last.getTrigger(),
                 FromProto.instant(last.getStartTime()),
                 new Work(last.getMovesDone(), last.getBytesDone()),
@@ -123,12 +123,8 @@ public final class Rebalances {
         return moves.stream()
                 .map(move -> new ReplicaMove(
                         new PartitionRef(move.getTopic(), move.getPartition()),
-                        brokers(move.getCurrentBrokerIdsList()),
-                        brokers(move.getTargetBrokerIdsList())))
+                        FromProto.brokerIds(move.getCurrentBrokerIdsList()),
+                        FromProto.brokerIds(move.getTargetBrokerIdsList())))
                 .toList();
-    }
-
-    private static List<BrokerId> brokers(List<Integer> ids) {
-        return ids.stream().map(BrokerId::new).toList();
     }
 }

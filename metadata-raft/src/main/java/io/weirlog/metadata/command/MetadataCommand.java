@@ -167,16 +167,8 @@ public sealed interface MetadataCommand {
             comparedAt = Map.copyOf(comparedAt);
         }
 
-        public ElectLeaders(
-                RequestId requestId,
-                ElectionKind kind,
-                List<TopicPartition> partitions,
-                Map<TopicPartition, BrokerId> candidates) {
-            this(requestId, kind, partitions, candidates, Map.of());
-        }
-
         public ElectLeaders(RequestId requestId, ElectionKind kind, List<TopicPartition> partitions) {
-            this(requestId, kind, partitions, Map.of());
+            this(requestId, kind, partitions, Map.of(), Map.of());
         }
     }
 

@@ -10,6 +10,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.ratis.RaftLogFile;
 import io.weirlog.metadata.ratis.RaftLogFile.Entry;
+import io.weirlog.metadata.ratis.RaftLogNames;
 import io.weirlog.metadata.ratis.VotesFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +70,7 @@ public final class MetadataFiles {
 
     private static List<Path> logFiles(Path current) throws IOException {
         try (var files = Files.list(current)) {
-            return files.filter(file -> RaftLogFile.isName(String.valueOf(file.getFileName())))
+            return files.filter(file -> RaftLogNames.isName(String.valueOf(file.getFileName())))
                     .sorted(Comparator.comparingLong(RaftLogFile::firstIndex))
                     .toList();
         }

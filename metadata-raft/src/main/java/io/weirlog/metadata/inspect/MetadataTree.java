@@ -94,7 +94,7 @@ public final class MetadataTree {
 
     private static Map<String, Object> endpoints(Map<String, Endpoint> endpoints) {
         var tree = new TreeMap<String, Object>();
-        endpoints.forEach((name, endpoint) -> tree.put(name, text(endpoint)));
+        endpoints.forEach((name, endpoint) -> tree.put(name, endpoint.toString()));
         return tree;
     }
 
@@ -107,10 +107,6 @@ public final class MetadataTree {
         tree.put("fenced", broker.fenced());
         tree.put("draining", broker.draining());
         return tree;
-    }
-
-    private static String text(Endpoint endpoint) {
-        return endpoint.toString();
     }
 
     private static Map<String, Object> topic(TopicImage topic) {

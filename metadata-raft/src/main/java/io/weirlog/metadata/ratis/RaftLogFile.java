@@ -81,11 +81,6 @@ public record RaftLogFile(Path file, List<Entry> entries, long end, Optional<Dam
         return String.valueOf(file.getFileName()).startsWith(RaftLogNames.OPEN);
     }
 
-    /// Whether `name` is the name of a closed or open log segment.
-    public static boolean isName(String name) {
-        return RaftLogNames.isName(name);
-    }
-
     /// Returns the index of a segment's first entry, parsed from its file name.
     public static long firstIndex(Path file) {
         return RaftLogNames.firstIndexOf(String.valueOf(file.getFileName()));

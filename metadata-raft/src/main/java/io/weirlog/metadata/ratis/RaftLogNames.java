@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /// The files of Ratis' log, `log_FIRST-LAST` and `log_inprogress_FIRST`.
-final class RaftLogNames {
+public final class RaftLogNames {
     /// The file name prefix of the open segment.
     static final String OPEN = "log_inprogress_";
 
@@ -15,7 +15,7 @@ final class RaftLogNames {
 
     private RaftLogNames() {}
 
-    static boolean isName(String name) {
+    public static boolean isName(String name) {
         return SEGMENT.matcher(name).matches();
     }
 

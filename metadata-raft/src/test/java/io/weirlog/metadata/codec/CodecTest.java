@@ -152,7 +152,8 @@ class CodecTest {
                         REQUEST,
                         ElectionKind.UNCLEAN,
                         List.of(new TopicPartition(TOPIC, 2)),
-                        Map.of(new TopicPartition(TOPIC, 2), new BrokerId(3))),
+                        Map.of(new TopicPartition(TOPIC, 2), new BrokerId(3)),
+                        Map.of()),
                 "0a1000000000000000010000000000000002" + "521e0a140a100000000000000003000000000000000410021001"
                         + "1a0408001003");
         golden.put(

@@ -99,7 +99,11 @@ class ElectionRulesTest {
 
     private List<ElectionResult> electUnclean(TopicPartition partition, BrokerId candidate) {
         var reply = cluster.accepted(new ElectLeaders(
-                        Commands.request(), ElectionKind.UNCLEAN, List.of(partition), Map.of(partition, candidate)))
+                        Commands.request(),
+                        ElectionKind.UNCLEAN,
+                        List.of(partition),
+                        Map.of(partition, candidate),
+                        Map.of()))
                 .reply();
         return ((MetadataReply.LeadersElected) reply).results();
     }

@@ -106,7 +106,7 @@ class HistoryRulesTest extends RecoveryScenario {
         assertEquals(List.of(id()), RecoveryStatus.of(image()).lost());
 
         cluster.accepted(new MetadataCommand.ElectLeaders(
-                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(2))));
+                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(2)), Map.of()));
 
         assertEquals(Optional.of(new BrokerId(2)), cluster.partition().leader());
     }
@@ -173,7 +173,7 @@ class HistoryRulesTest extends RecoveryScenario {
         assertEquals("CONFLICT 1 []", review(logs));
         cluster.restart(1);
         cluster.accepted(new MetadataCommand.ElectLeaders(
-                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(1))));
+                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(1)), Map.of()));
         cluster.rejection(command(new HistoryRequest.End()));
         assertEquals(List.of(id()), RecoveryStatus.of(image()).conflicts());
 

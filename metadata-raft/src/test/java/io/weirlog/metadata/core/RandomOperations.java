@@ -228,7 +228,11 @@ public final class RandomOperations {
         return switch (random.nextInt(9)) {
             case 0 ->
                 new MetadataCommand.ElectLeaders(
-                        id, ElectionKind.UNCLEAN, List.of(partition), Map.of(partition, any(image.replicas())));
+                        id,
+                        ElectionKind.UNCLEAN,
+                        List.of(partition),
+                        Map.of(partition, any(image.replicas())),
+                        Map.of());
             case 1, 2, 3 ->
                 new MetadataCommand.AlterTopicConfigs(
                         id, new TopicRef.ById(topic.id()), random.nextBoolean() ? ARCHIVED : any(CONFIGS), Set.of());

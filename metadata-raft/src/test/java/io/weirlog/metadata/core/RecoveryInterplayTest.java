@@ -44,7 +44,7 @@ class RecoveryInterplayTest extends RecoveryScenario {
 
     private void electUnclean(int broker) {
         cluster.accepted(new MetadataCommand.ElectLeaders(
-                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(broker))));
+                Commands.request(), ElectionKind.UNCLEAN, List.of(id()), Map.of(id(), new BrokerId(broker)), Map.of()));
     }
 
     private void openForAnotherHistory() {

@@ -82,19 +82,6 @@ public record GroupConfig(
 
     static final long CLOCK_STEP_MILLIS = 60_000;
 
-    public GroupConfig withInitialRebalanceMillis(int millis) {
-        return new GroupConfig(
-                memoryBytes,
-                membersMax,
-                sessionMillisMin,
-                sessionMillisMax,
-                rebalanceMillisMax,
-                heartbeatMillis,
-                offsetsRetentionMillis,
-                millis,
-                blankGroupMillis);
-    }
-
     /// The interval between checks for expired offsets and groups.
     long expiryCheckMillis() {
         return Math.clamp(offsetsRetentionMillis / 10, 1, EXPIRY_CHECK_MILLIS_MAX);

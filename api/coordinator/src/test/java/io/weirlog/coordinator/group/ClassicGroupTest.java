@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /// Groups whose members assign, as Kafka's clients form them.
 class ClassicGroupTest {
+    private static final GroupConfig NO_INITIAL_WAIT =
+            new GroupConfig(2L << 30, 1_000, 1_000, 1_800_000, 3_600_000, 5_000, 7 * 86_400_000L, 0, 3_600_000);
     private final ClassicBench bench = new ClassicBench(GroupConfig.DEFAULT);
 
     @Test
@@ -43,7 +45,7 @@ class ClassicGroupTest {
 
     @Test
     void aGroupNeedNotWaitForOthers() {
-        var hasty = new ClassicBench(GroupConfig.DEFAULT.withInitialRebalanceMillis(0));
+        var hasty = new ClassicBench(NO_INITIAL_WAIT);
         assertEquals(1, hasty.join("a", reads("orders")).joined().generation());
     }
 

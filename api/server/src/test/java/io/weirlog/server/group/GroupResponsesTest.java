@@ -26,11 +26,12 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class GroupResponsesTest {
+    private static final GroupConfig NO_INITIAL_WAIT =
+            new GroupConfig(2L << 30, 1_000, 1_000, 1_800_000, 3_600_000, 5_000, 7 * 86_400_000L, 0, 3_600_000);
     private static final GroupId GROUP = new GroupId("app");
     private static final MemberId MEMBER = new MemberId("app-1");
 
-    private final GroupMachine machine =
-            new GroupMachine(GroupConfig.DEFAULT.withInitialRebalanceMillis(0), GroupConfig.DEFAULT::memoryBytes);
+    private final GroupMachine machine = new GroupMachine(NO_INITIAL_WAIT, GroupConfig.DEFAULT::memoryBytes);
 
     private GroupResult.Answer ask(GroupRequest request) {
         return machine.step(new GroupEvent.Requested(new Moment(2_000, 2_000), new RequestNumber(1), request))

@@ -168,7 +168,8 @@ final class TopicChanges {
                 throw new ProblemException(ServerProblems.silentReplicas(silent));
             }
             var candidates = LeaderlessPartitions.candidates(image, partitions, answers);
-            return elect(new MetadataCommand.ElectLeaders(requestId, ElectionKind.UNCLEAN, partitions, candidates));
+            return elect(new MetadataCommand.ElectLeaders(
+                    requestId, ElectionKind.UNCLEAN, partitions, candidates, Map.of()));
         });
     }
 
