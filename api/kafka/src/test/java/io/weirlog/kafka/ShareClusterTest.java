@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ShareConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.tools.consumer.group.ShareGroupCommand;
 import org.junit.jupiter.api.AfterAll;
@@ -103,13 +106,22 @@ class ShareClusterTest {
             while (!stops.get()) {
                 var records = consumer.poll(Duration.ofMillis(100));
                 records.forEach(record -> seen.add(record.value()));
-                consumer.commitSync().forEach((partition, error) -> {
+                commit(consumer).forEach((partition, error) -> {
                     if (error.isEmpty()) {
                         records.records(partition.topicPartition())
                                 .forEach(record -> assertTrue(confirmed.add(record.value()), record::toString));
                     }
                 });
             }
+        }
+    }
+
+    /// Kafka's client reports a timeout either for each partition or for the whole call. Neither confirms a record.
+    private static Map<TopicIdPartition, Optional<KafkaException>> commit(ShareConsumer<String, String> consumer) {
+        try {
+            return consumer.commitSync();
+        } catch (TimeoutException _) {
+            return Map.of();
         }
     }
 
