@@ -9,7 +9,6 @@ public final class AccessCommands {
     @Command(
             name = "user",
             description = "Add, list and delete password users.",
-            synopsisSubcommandLabel = "COMMAND",
             subcommands = {
                 UserAddCommand.class,
                 UserListCommand.class,
@@ -22,7 +21,6 @@ public final class AccessCommands {
     @Command(
             name = "token",
             description = "Create, list and revoke login tokens for programs.",
-            synopsisSubcommandLabel = "COMMAND",
             subcommands = {
                 TokenCreateCommand.class,
                 TokenListCommand.class,
@@ -34,7 +32,6 @@ public final class AccessCommands {
     @Command(
             name = "role",
             description = "Create, grant, revoke and delete roles.",
-            synopsisSubcommandLabel = "COMMAND",
             subcommands = {
                 RoleCreateCommand.class,
                 RoleListCommand.class,
@@ -48,14 +45,12 @@ public final class AccessCommands {
     @Command(
             name = "acl",
             description = "Add, list, remove and explain access rules.",
-            synopsisSubcommandLabel = "COMMAND",
             subcommands = {AclAddCommand.class, AclListCommand.class, AclRemoveCommand.class, AclExplainCommand.class})
     public static final class AclCommand {}
 
     @Command(
             name = "quota",
             description = "Set, list and delete the quotas of users, clients and topics.",
-            synopsisSubcommandLabel = "COMMAND",
             subcommands = {QuotaSetCommand.class, QuotaListCommand.class, QuotaDeleteCommand.class})
     public static final class QuotaCommand {}
 }

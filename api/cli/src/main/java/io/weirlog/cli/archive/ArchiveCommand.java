@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "archive",
         description = "Work with the history of topics in an object store.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             ArchiveCheckCommand.class,
             ArchiveStatusCommand.class,

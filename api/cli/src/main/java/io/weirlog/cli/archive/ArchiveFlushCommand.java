@@ -4,8 +4,8 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.server.ProtoTimes;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -29,9 +29,7 @@ final class ArchiveFlushCommand extends ClientCommand {
                 throw new CommandFailed("the checkpoint may lack the last records of "
                         + Quantities.count(result.getUnflushedCount(), "partition"));
             }
-            var written = result.getCheckpointTime();
-            var time = Instant.ofEpochSecond(written.getSeconds(), written.getNanos())
-                    .toString();
+            var time = ProtoTimes.instant(result.getCheckpointTime()).toString();
             print(
                     () -> "flushed " + topic.orElse("all archived topics") + " into the checkpoint of " + time,
                     () -> Json.object("checkpoint_time", time));

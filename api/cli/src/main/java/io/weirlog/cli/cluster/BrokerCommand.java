@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "broker",
         description = "List, describe, drain, cordon and evacuate brokers.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BrokerListCommand.class,
             BrokerDescribeCommand.class,

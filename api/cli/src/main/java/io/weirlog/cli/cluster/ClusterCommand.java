@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "cluster",
         description = "Describe the cluster, check its health, rebalance it, and upgrade it.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             ClusterInfoCommand.class,
             ClusterHealthCommand.class,

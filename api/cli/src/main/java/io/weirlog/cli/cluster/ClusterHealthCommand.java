@@ -90,9 +90,7 @@ final class ClusterHealthCommand extends ClientCommand {
             // The first line states the problem. The other lines give details about brokers or partitions.
             var lines = problem.message().lines().map(String::strip).toList();
             entry.addProperty("message", lines.isEmpty() ? "" : lines.getFirst());
-            var details = new JsonArray();
-            lines.stream().skip(1).forEach(details::add);
-            entry.add("details", details);
+            entry.add("details", Json.strings(lines.stream().skip(1).toList()));
             array.add(entry);
         });
         json.add("problems", array);

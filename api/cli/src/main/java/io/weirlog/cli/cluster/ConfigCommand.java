@@ -5,6 +5,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "config",
         description = "Show the settings of nodes, and change them without a restart.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {ConfigGetCommand.class, ConfigSetCommand.class, ConfigUnsetCommand.class})
 public final class ConfigCommand {}

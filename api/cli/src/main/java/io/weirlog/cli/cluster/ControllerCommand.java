@@ -10,7 +10,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "controller",
         description = "List, add and remove the controllers, which store the metadata.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {ControllerListCommand.class, ControllerAddCommand.class, ControllerRemoveCommand.class})
 public final class ControllerCommand {
     static String text(List<BrokerId> voters) {

@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "disk",
         description = "List, cordon and empty the brokers' data directories.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             DiskListCommand.class,
             CordonCommands.CordonDisk.class,

@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = "Diagnose problems: their causes, since when they exist, and what to do.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             ExplainCommand.ClusterQuestion.class,
             ExplainCommand.TopicQuestion.class,

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "recovery",
         description = "Recover from metadata that went back to an older state.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RecoveryCommand.Status.class,
             RecoveryCommand.Continue.class,

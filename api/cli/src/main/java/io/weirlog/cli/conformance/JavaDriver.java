@@ -160,15 +160,13 @@ public final class JavaDriver {
                             ? plain.toPartition(command.get("partition").getAsInt())
                             : plain));
         }
-        var places = new JsonArray();
-        for (var one : sent) {
+        return Json.array(sent, one -> {
             var acknowledgement = one.join();
             var place = new JsonObject();
             place.addProperty("partition", acknowledgement.partition());
             acknowledgement.offset().ifPresent(offset -> place.addProperty("offset", offset));
-            places.add(place);
-        }
-        return places;
+            return place;
+        });
     }
 
     private Producer producer(long millis) {

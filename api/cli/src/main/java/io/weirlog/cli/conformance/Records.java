@@ -62,13 +62,12 @@ final class Records {
         record.timestampMillis().ifPresent(millis -> json.addProperty("timestamp_ms", millis));
         json.add("key", text(record.key()));
         json.add("value", text(record.value()));
-        var headers = new JsonArray();
-        for (var header : record.headers()) {
+        var headers = Json.array(record.headers(), header -> {
             var pair = new JsonArray();
             pair.add(header.key());
             pair.add(text(header.value()));
-            headers.add(pair);
-        }
+            return pair;
+        });
         json.add("headers", headers);
         return json;
     }

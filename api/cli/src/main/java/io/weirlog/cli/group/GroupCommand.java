@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "group",
         description = "List, describe, seek and delete consumer groups.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             GroupListCommand.class,
             GroupDescribeCommand.class,

@@ -11,7 +11,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "log",
         description = "Inspect the files of partitions that no node has open.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {LogDumpCommand.class, LogVerifyCommand.class, LogStatsCommand.class, LogExportCommand.class})
 public final class LogCommand {
     static final String DIRECTORY = "A partition's directory, or a directory that contains several.";

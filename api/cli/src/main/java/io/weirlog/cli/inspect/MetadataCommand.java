@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "metadata",
         description = "Inspect the metadata of a running or stopped controller, and repair a torn log.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             MetadataDumpCommand.class,
             MetadataHashCommand.class,

@@ -115,8 +115,7 @@ final class MigrateOutput {
     }
 
     static JsonObject json(MigrationResult outcome) {
-        var topics = new JsonArray();
-        for (var topic : outcome.topics()) {
+        var topics = Json.array(outcome.topics(), topic -> {
             var json = new JsonObject();
             json.addProperty("topic", topic.name());
             json.addProperty("partitions", topic.partitions());
@@ -125,16 +124,15 @@ final class MigrateOutput {
             json.addProperty("state", word(topic.state()));
             json.addProperty("problem", topic.problem().orElse(""));
             json.add("notes", Json.strings(topic.notes()));
-            topics.add(json);
-        }
-        var groups = new JsonArray();
-        for (var group : outcome.groups()) {
+            return json;
+        });
+        var groups = Json.array(outcome.groups(), group -> {
             var json = new JsonObject();
             json.addProperty("group", group.name());
             json.addProperty("partitions_moved", group.partitions());
             json.addProperty("problem", group.problem().orElse(""));
-            groups.add(json);
-        }
+            return json;
+        });
         var json = new JsonObject();
         json.add("topics", topics);
         json.add("groups", groups);

@@ -5,6 +5,7 @@ import io.weirlog.kafka.migrate.SourceTopic;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /// The state of a topic in Kafka and in Weirlog.
 ///
@@ -69,21 +70,15 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
 
     /// Returns the number of offsets left to copy.
     public long toCopy() {
-        if (copy instanceof Copy.Open) {
-            return 0;
-        }
-        return ranges.entrySet().stream()
-                .mapToLong(entry -> Math.max(
-                        0,
-                        entry.getValue().stableEnd()
-                                - Math.max(
-                                        entry.getValue().start(),
-                                        extent(entry.getKey()).end())))
-                .sum();
+        return offsetsFrom(partition -> extent(partition).end());
     }
 
     /// Returns the number of offsets left to compare.
     long toCompare() {
+        return offsetsFrom(partition -> extent(partition).compareFrom());
+    }
+
+    private long offsetsFrom(ToLongFunction<Integer> next) {
         if (copy instanceof Copy.Open) {
             return 0;
         }
@@ -91,9 +86,7 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
                 .mapToLong(entry -> Math.max(
                         0,
                         entry.getValue().stableEnd()
-                                - Math.max(
-                                        entry.getValue().start(),
-                                        extent(entry.getKey()).compareFrom())))
+                                - Math.max(entry.getValue().start(), next.applyAsLong(entry.getKey()))))
                 .sum();
     }
 }

@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "queue",
         description = "Hand jobs to workers, with retries, delay and dead letters.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             QueueCreateCommand.class,
             QueuePutCommand.class,

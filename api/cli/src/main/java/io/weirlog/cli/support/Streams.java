@@ -44,11 +44,7 @@ public record Streams(
     }
 
     public static Streams of(InputStream in, OutputStream out, OutputStream err, boolean terminal) {
-        return of(in, out, err, terminal, false);
-    }
-
-    public static Streams of(InputStream in, OutputStream out, OutputStream err, boolean terminal, boolean shown) {
-        return of(in, out, err, terminal, shown, false);
+        return of(in, out, err, terminal, false, false);
     }
 
     public static Streams of(

@@ -149,14 +149,13 @@ public final class Reassigner {
     }
 
     private static JsonObject planJson(List<ReplicaMove> plan, ReplicaSizes sizes) {
-        var moves = new JsonArray();
-        for (var move : plan) {
+        var moves = Json.array(plan, move -> {
             var json = Json.partition(move.partition());
             json.add("from", Json.ids(move.current()));
             json.add("to", Json.ids(move.target()));
             json.addProperty("bytes_to_copy", bytes(move, sizes));
-            moves.add(json);
-        }
+            return json;
+        });
         var bytes = bytes(plan, sizes);
         var json = new JsonObject();
         json.add("moves", moves);

@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "topic",
         description = "Create, list, describe, alter, move, empty and delete topics, and elect leaders.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             TopicCreateCommand.class,
             TopicListCommand.class,

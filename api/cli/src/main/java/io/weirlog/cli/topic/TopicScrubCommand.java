@@ -1,6 +1,5 @@
 package io.weirlog.cli.topic;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.weirlog.cli.support.ClientCommand;
@@ -116,16 +115,15 @@ final class TopicScrubCommand extends ClientCommand {
     }
 
     private static JsonObject json(ScrubProgress.AtBroker one) {
-        var damaged = new JsonArray();
-        for (var damage : one.damage()) {
+        var damaged = Json.array(one.damage(), damage -> {
             var segment = new JsonObject();
             segment.addProperty("partition", damage.partition().partition());
             segment.addProperty("base_offset", damage.baseOffset());
             segment.addProperty("next_offset", damage.nextOffset());
             segment.addProperty("index_only", damage.indexOnly());
             segment.addProperty("message", damage.message());
-            damaged.add(segment);
-        }
+            return segment;
+        });
         var json = new JsonObject();
         json.addProperty("broker_id", one.broker().value());
         json.addProperty("read_bytes", one.readBytes());

@@ -5,7 +5,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "transaction",
         description = "List, describe and abort transactions, and delete their ids.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             TransactionListCommand.class,
             TransactionDescribeCommand.class,

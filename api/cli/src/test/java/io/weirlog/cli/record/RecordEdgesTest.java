@@ -327,7 +327,8 @@ class RecordEdgesTest {
                 0,
                 run("a\u001b]0;b\u0007\u009bc\td\n", "produce T -H e\u001b=f").code());
         var out = new ByteArrayOutputStream();
-        var streams = Streams.of(new ByteArrayInputStream(new byte[0]), out, new ByteArrayOutputStream(), true, true);
+        var streams =
+                Streams.of(new ByteArrayInputStream(new byte[0]), out, new ByteArrayOutputStream(), true, true, false);
         assertEquals(0, Main.run(streams, arguments("consume T --timeout 200ms --print value,headers")));
         assertEquals("a\\x1b]0;b\\x07\\x9bc\td\te\\x1b=f\n", out.toString(StandardCharsets.UTF_8));
         assertEquals(List.of("a\u001b]0;b\u0007\u009bc\td"), values(), "in a pipe they are what they are");
