@@ -89,6 +89,11 @@ public final class MetadataImage {
         return state.topics().byId(id);
     }
 
+    /// Returns the empty string if there is no such topic.
+    public String topicName(TopicId id) {
+        return topic(id).map(TopicImage::name).orElse("");
+    }
+
     public Optional<PartitionImage> partition(TopicPartition partition) {
         return topic(partition.topicId()).flatMap(topic -> topic.partition(partition.partition()));
     }

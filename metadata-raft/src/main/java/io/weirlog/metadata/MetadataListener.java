@@ -11,6 +11,8 @@ public interface MetadataListener {
     void onSnapshot(MetadataImage image);
 
     /// Delivers the `events` between the previously delivered image and `image`. The list is empty if a log entry only
-    /// advanced the index.
-    void onEvents(MetadataImage image, List<MetadataEvent> events);
+    /// advanced the index. A listener that needs only the image does not override this.
+    default void onEvents(MetadataImage image, List<MetadataEvent> events) {
+        onSnapshot(image);
+    }
 }

@@ -28,7 +28,7 @@ final class Schedules {
     static Set<String> unguardedLoops(JavaClasses classes) {
         return owners(accesses(classes)
                 .filter(access ->
-                        access.getName().equals("schedule") || access.getName().equals("delayedExecutor"))
+                        Set.of("schedule", "trySchedule", "delayedExecutor").contains(access.getName()))
                 .filter(access -> !access.getTargetOwner().equals(access.getOriginOwner()))
                 .filter(access -> access.getOrigin().getMethodCallsFromSelf().stream()
                         .noneMatch(call -> call.getTargetOwner().isEquivalentTo(Scheduler.class)))

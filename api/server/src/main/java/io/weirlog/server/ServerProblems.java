@@ -155,10 +155,9 @@ public final class ServerProblems {
     }
 
     public static Problem opening(String topic, int partition) {
-        return retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return unavailable(
                 ErrorReason.ERROR_REASON_NO_LEADER,
-                "partition " + partition + " of topic '" + topic + "' has no leader that is ready: try again"));
+                "partition " + partition + " of topic '" + topic + "' has no leader that is ready: try again");
     }
 
     /// Returns the error for a newly elected leader that is not ready yet. It usually needs only one sync, so the usual
@@ -169,11 +168,10 @@ public final class ServerProblems {
 
     /// Returns the error for a partition leader that could not be reached or did not answer.
     public static Problem leaderSilent(BrokerId leader, String cause) {
-        return retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return unavailable(
                 ErrorReason.ERROR_REASON_NO_LEADER,
                 "broker " + leader + ", which leads the partition, does not answer (" + shortened(cause)
-                        + "): try again"));
+                        + "): try again");
     }
 
     /// Returns the error for an unclean election that would lose more records than necessary.
@@ -183,12 +181,11 @@ public final class ServerProblems {
 
     /// Returns the error for an unclean election that is refused until all unfenced replicas report their log ends.
     public static Problem silentReplicas(List<BrokerId> silent) {
-        return retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return unavailable(
                 ErrorReason.ERROR_REASON_NO_LEADER,
                 "no leader was elected: of the unfenced brokers, " + silent
                         + " did not report their log end offsets, and may have the most complete one: try again,"
-                        + " or stop them"));
+                        + " or stop them");
     }
 
     /// @param message must not contain file names or operating system errors, which belong in the broker's log
@@ -264,10 +261,9 @@ public final class ServerProblems {
     }
 
     public static Problem transactionUnconfirmed(String why) {
-        return retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return unavailable(
                 ErrorReason.ERROR_REASON_TRANSACTION_UNCONFIRMED,
-                "could not verify in time that the transaction is open (" + why + "): try again"));
+                "could not verify in time that the transaction is open (" + why + "): try again");
     }
 
     public static Problem overloaded(String limit) {
@@ -323,18 +319,16 @@ public final class ServerProblems {
     }
 
     public static Problem shuttingDown() {
-        return retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return unavailable(
                 ErrorReason.ERROR_REASON_SHUTTING_DOWN,
-                "the broker is stopping: use another broker, or retry after its restart"));
+                "the broker is stopping: use another broker, or retry after its restart");
     }
 
     public static Problem starting() {
-        return retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return unavailable(
                 ErrorReason.ERROR_REASON_NO_LEADER,
                 "the broker is starting: it waits for a majority of the controllers, or recovers its partitions;"
-                        + " try again, and if this lasts, its log says which"));
+                        + " try again, and if this lasts, its log says which");
     }
 
     public static Problem internalTopic(String topic) {
@@ -361,6 +355,11 @@ public final class ServerProblems {
 
     public static Problem internal(String message) {
         return Problems.problem(Status.Code.INTERNAL, ErrorReason.ERROR_REASON_INTERNAL, message);
+    }
+
+    /// Returns a transient error with the usual retry delay.
+    public static Problem unavailable(ErrorReason reason, String message) {
+        return retryable(Problems.problem(Status.Code.UNAVAILABLE, reason, message));
     }
 
     public static Problem retryable(Problem problem) {

@@ -3,12 +3,17 @@ package io.weirlog.server;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.command.RequestId;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Converts ids to and from the 16 big-endian bytes that messages and records carry.
+/// Creates ids, and converts them to and from the 16 big-endian bytes that messages and records carry.
 public final class Uuids {
     private Uuids() {}
+
+    public static RequestId newRequestId() {
+        return new RequestId(UUID.randomUUID());
+    }
 
     public static ByteString bytes(TopicId id) {
         return ByteString.copyFrom(id.toBytes());

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /// Gives the brokers of a run an object store, and disturbs their uploads, caches and sweeps.
@@ -138,7 +139,7 @@ final class SimArchive implements Activity {
 
     private void sweep(SimLife life, MetadataImage floor) {
         try {
-            new ArchiveSweeper(store, life.client(), life.feed()::image).sweep(floor);
+            new ArchiveSweeper(store, life.client(), life.feed()::image).sweep(floor, Set.of());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

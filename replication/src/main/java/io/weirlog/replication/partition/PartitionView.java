@@ -12,12 +12,20 @@ public sealed interface PartitionView {
     /// The partition's log is being opened or recovered, or its role is about to change.
     record Opening() implements PartitionView {}
 
+    /// The partition's log is open, in either role.
+    sealed interface Open extends PartitionView {
+        LeaderEpoch epoch();
+
+        Offset highWatermark();
+
+        PartitionLog log();
+    }
+
     /// This broker leads the partition.
     ///
     /// @param epochStart the first offset of the leader epoch; all records that earlier leaders acknowledged lie
     ///     before it
-    record Leading(LeaderEpoch epoch, Offset epochStart, Offset highWatermark, PartitionLog log)
-            implements PartitionView {
+    record Leading(LeaderEpoch epoch, Offset epochStart, Offset highWatermark, PartitionLog log) implements Open {
         Leading withHighWatermark(Offset newHighWatermark) {
             return new Leading(epoch, epochStart, newHighWatermark, log);
         }
@@ -48,7 +56,7 @@ public sealed interface PartitionView {
     /// Another broker leads the partition, or none, and this one has a copy.
     ///
     /// @param highWatermark the leader's high watermark, as far as this broker knows it
-    record Following(LeaderEpoch epoch, Offset highWatermark, PartitionLog log) implements PartitionView {
+    record Following(LeaderEpoch epoch, Offset highWatermark, PartitionLog log) implements Open {
         Following withHighWatermark(Offset newHighWatermark) {
             return new Following(epoch, newHighWatermark, log);
         }

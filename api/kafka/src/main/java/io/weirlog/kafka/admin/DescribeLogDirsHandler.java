@@ -46,10 +46,8 @@ public final class DescribeLogDirsHandler
         Map<Path, Map<String, DescribeLogDirsTopic>> kept = new HashMap<>();
         var wanted = wanted(request);
         wanted.forEach(id -> {
-            switch (partitions.view(id)) {
-                case PartitionView.Leading view -> add(id, view.log(), view.highWatermark(), kept);
-                case PartitionView.Following view -> add(id, view.log(), view.highWatermark(), kept);
-                case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> {}
+            if (partitions.view(id) instanceof PartitionView.Open open) {
+                add(id, open.log(), open.highWatermark(), kept);
             }
         });
         broker.entries().partitions().moves().statuses().stream()
@@ -97,11 +95,7 @@ public final class DescribeLogDirsHandler
     /// Lists a move's target as a future replica. The lag is estimated from its size, because a move copies bytes.
     private void addCopy(MoveStatus move, Path target, Map<Path, Map<String, DescribeLogDirsTopic>> kept) {
         var id = move.replica().id();
-        long lag = switch (partitions.view(id)) {
-            case PartitionView.Leading view -> lag(view.log(), move.copiedBytes());
-            case PartitionView.Following view -> lag(view.log(), move.copiedBytes());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> 0;
-        };
+        long lag = partitions.view(id) instanceof PartitionView.Open open ? lag(open.log(), move.copiedBytes()) : 0;
         list(
                 id,
                 target,

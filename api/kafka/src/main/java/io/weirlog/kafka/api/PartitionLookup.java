@@ -1,6 +1,5 @@
 package io.weirlog.kafka.api;
 
-import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.kafka.auth.RequestAuthorizer;
 import io.weirlog.metadata.access.Operation;
@@ -44,29 +43,20 @@ public final class PartitionLookup {
 
     /// Whether the offset lies before the segment that is being written.
     public boolean isInOlderSegment(TopicPartition id, long offset) {
-        return switch (view(id)) {
-            case PartitionView.Leading leading ->
-                offset < leading.log().activeSegmentStart().value();
-            case PartitionView.Following following ->
-                offset < following.log().activeSegmentStart().value();
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> false;
-        };
+        return view(id) instanceof PartitionView.Open open
+                && offset < open.log().activeSegmentStart().value();
     }
 
     /// Returns the error if a client and this broker know different leader epochs of the partition (KIP-320).
     ///
     /// @param clientEpoch negative if the client does not say
     public Errors epochError(TopicPartition id, int clientEpoch) {
-        var own = switch (view(id)) {
-            case PartitionView.Leading leading -> Optional.of(leading.epoch());
-            case PartitionView.Following following -> Optional.of(following.epoch());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ ->
-                Optional.<LeaderEpoch>empty();
-        };
-        if (clientEpoch < 0 || own.isEmpty() || own.get().value() == clientEpoch) {
+        if (clientEpoch < 0
+                || !(view(id) instanceof PartitionView.Open open)
+                || open.epoch().value() == clientEpoch) {
             return Errors.NONE;
         }
-        return clientEpoch < own.get().value() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+        return clientEpoch < open.epoch().value() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
     }
 
     /// @param id zero if the request gives the name

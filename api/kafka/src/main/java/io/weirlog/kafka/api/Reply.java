@@ -1,5 +1,6 @@
 package io.weirlog.kafka.api;
 
+import io.weirlog.common.Futures;
 import io.weirlog.log.LogSlice;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +40,6 @@ public sealed interface Reply {
     /// @param response gets the parts in their order, in a modifiable list
     static <T> CompletableFuture<Reply> whenAll(
             List<CompletableFuture<T>> parts, Function<List<T>, ApiMessage> response) {
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> of(response.apply(new ArrayList<>(
-                        parts.stream().map(CompletableFuture::join).toList()))));
+        return Futures.all(parts).thenApply(all -> of(response.apply(new ArrayList<>(all))));
     }
 }

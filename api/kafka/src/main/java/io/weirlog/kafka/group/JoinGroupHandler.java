@@ -16,7 +16,7 @@ import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.request.ClientIdentity;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
@@ -93,7 +93,7 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData, J
         return new ClassicMetadata(
                 Optional.ofNullable(request.groupInstanceId()).map(InstanceId::new),
                 client.clientId(),
-                host(client),
+                client.ip().map(InetAddress::getHostAddress).orElse(""),
                 request.sessionTimeoutMs(),
                 // Version 0 has only the session timeout.
                 request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs(),
@@ -102,13 +102,6 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData, J
                         .map(one -> new ClassicMetadata.Protocol(one.name(), OpaqueBytes.of(one.metadata())))
                         .toList(),
                 topics(request));
-    }
-
-    private static String host(ClientIdentity client) {
-        return client.address()
-                .filter(InetSocketAddress.class::isInstance)
-                .map(address -> ((InetSocketAddress) address).getAddress().getHostAddress())
-                .orElse("");
     }
 
     /// The topics that a consumer reads; empty if they are unknown. Members of other types have other metadata, and so

@@ -32,6 +32,6 @@ public record SourceTopic(
     }
 
     public boolean isCompacted() {
-        return TopicConfigs.effective(configs).list(TopicConfigs.CLEANUP_POLICY).contains("compact");
+        return TopicConfigs.effective(configs).isCompacted();
     }
 }

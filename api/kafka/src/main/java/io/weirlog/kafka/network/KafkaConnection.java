@@ -15,6 +15,7 @@ import io.weirlog.log.DamagedLogException;
 import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.Timers;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.tls.TlsFailure;
 import java.io.IOException;
@@ -174,10 +175,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 answered(context, entry, result);
                 return;
             }
-            try {
-                context.executor().execute(() -> answered(context, entry, result));
-            } catch (RejectedExecutionException e) {
-                LOG.debug("a response was dropped because the node is stopping", e);
+            if (!Timers.tryExecute(context.executor(), () -> answered(context, entry, result))) {
                 entry.exchange().context().frame().letGo();
                 result.drop();
             }

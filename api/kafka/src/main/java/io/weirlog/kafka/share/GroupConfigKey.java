@@ -3,10 +3,10 @@ package io.weirlog.kafka.share;
 import com.google.common.primitives.Longs;
 import io.weirlog.coordinator.queue.message.QueueLimits;
 import io.weirlog.metadata.core.TopicNames;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.QueueSettings;
-import io.weirlog.v1.StartPosition;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -177,8 +177,8 @@ enum GroupConfigKey {
 
     private static void setStart(QueueSettings.Builder settings, String value) {
         switch (value) {
-            case "latest" -> settings.getStartBuilder().setLatest(StartPosition.Latest.getDefaultInstance());
-            case "earliest" -> settings.getStartBuilder().setEarliest(StartPosition.Earliest.getDefaultInstance());
+            case "latest" -> settings.setStart(Positions.LATEST);
+            case "earliest" -> settings.setStart(Positions.EARLIEST);
             default -> settings.setStartAgo(ProtoTimes.duration(agoMillis(value).orElseThrow()));
         }
     }

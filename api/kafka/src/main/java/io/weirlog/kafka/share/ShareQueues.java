@@ -9,6 +9,7 @@ import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.Positions;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.v1.AlterQueueRequest;
@@ -22,7 +23,6 @@ import io.weirlog.v1.QueueSettings;
 import io.weirlog.v1.QueueSummary;
 import io.weirlog.v1.QueueTopic;
 import io.weirlog.v1.SeekQueueRequest;
-import io.weirlog.v1.StartPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -184,8 +184,7 @@ final class ShareQueues {
     /// An offset that was deleted stands for the start of its log, as in Kafka.
     void seek(SeekQueueRequest.Builder wanted, RequestContext context) {
         var lookup = wanted.build().toBuilder().setValidateOnly(true);
-        lookup.getSeeksBuilderList()
-                .forEach(one -> one.getPositionBuilder().setEarliest(StartPosition.Earliest.getDefaultInstance()));
+        lookup.getSeeksBuilderList().forEach(one -> one.setPosition(Positions.EARLIEST));
         var starts = ShareErrors.await(queues.seek(lookup.build())).getPositionsList().stream()
                 .collect(Collectors.toMap(
                         one -> Map.entry(one.getTopic(), one.getPartition()), QueuePosition::getOffset));

@@ -52,14 +52,10 @@ public final class ArchiveSweeper {
     /// Lists the cluster's folders and deletes their unused objects. Blocks.
     ///
     /// @param floor the metadata of the oldest checkpoint that is kept
+    /// @param sparedPrefixes adopted folders that this sweep leaves alone
     /// @return the number of deleted objects
     /// @throws IOException the first failure. A partition whose manifest cannot be read keeps its objects, and the
     ///     others are swept all the same
-    public long sweep(MetadataImage floor) throws IOException {
-        return sweep(floor, Set.of());
-    }
-
-    /// @param sparedPrefixes adopted folders that this sweep leaves alone
     public long sweep(MetadataImage floor, Set<String> sparedPrefixes) throws IOException {
         var current = image.get();
         if (!floor.archivePrefix().equals(current.archivePrefix())

@@ -21,6 +21,7 @@ import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.Timers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -235,7 +236,7 @@ public final class ArchiveUploader {
                 one.machine().started(facts, now());
                 rounds++;
                 var round = new UploadRound(config, ports, one.target(), base);
-                submit(uploads, () -> step(one, round));
+                Timers.tryExecute(uploads, () -> step(one, round));
             }
         }
     }
@@ -244,7 +245,8 @@ public final class ArchiveUploader {
         try {
             round.step()
                     .ifPresentOrElse(
-                            head -> endRound(() -> commit(one, head)), () -> submit(uploads, () -> step(one, round)));
+                            head -> endRound(() -> commit(one, head)),
+                            () -> Timers.tryExecute(uploads, () -> step(one, round)));
         } catch (IOException e) {
             if (Loss.isCause(e)) {
                 verifier.readFailed(one.target().partition(), round.start());
@@ -258,7 +260,7 @@ public final class ArchiveUploader {
     }
 
     private void endRound(Runnable outcome) {
-        submit(owner, () -> {
+        Timers.tryExecute(owner, () -> {
             rounds--;
             outcome.run();
             startRounds();
@@ -272,11 +274,7 @@ public final class ArchiveUploader {
         var id = one.target().partition();
         if (ports.leading(one.target()).isPresent()
                 && warnings.take(ports.clock().nanoTime()).isPresent()) {
-            var name = ports.image()
-                    .get()
-                    .topic(id.topicId())
-                    .map(TopicImage::name)
-                    .orElse("");
+            var name = ports.image().get().topicName(id.topicId());
             LOG.warn("{}-{} cannot be archived now, so its records stay on the disks: {}", name, id.partition(), cause);
         }
     }
@@ -298,7 +296,7 @@ public final class ArchiveUploader {
         }
         proposing = true;
         var _ = ports.commit(batch.stream().map(Commit::change).toList())
-                .whenComplete((reply, failure) -> submit(owner, () -> {
+                .whenComplete((reply, failure) -> Timers.tryExecute(owner, () -> {
                     proposing = false;
                     if (reply instanceof MetadataReply.Batch answer) {
                         answered(batch, answer);
@@ -354,13 +352,5 @@ public final class ArchiveUploader {
                 TimeUnit.NANOSECONDS.toMillis(ports.clock().nanoTime()),
                 ports.clock().wallMillis(),
                 image.index());
-    }
-
-    static void submit(Executor executor, Runnable task) {
-        try {
-            executor.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("work on the archive is abandoned, because the node stops", e);
-        }
     }
 }

@@ -10,6 +10,7 @@ import io.weirlog.metadata.command.ItemResult;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.server.LogRateLimiter;
+import io.weirlog.server.Timers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -72,8 +73,8 @@ public final class ArchiveVerifier {
     public ArchiveVerifier(Setup setup, ArchiveUploader.Ports ports, Executor owner, Executor workers) {
         this.setup = setup;
         this.ports = ports;
-        this.owner = task -> ArchiveUploader.submit(owner, task);
-        this.workers = task -> ArchiveUploader.submit(workers, task);
+        this.owner = task -> Timers.tryExecute(owner, task);
+        this.workers = task -> Timers.tryExecute(workers, task);
         this.guard = new LocalCopyGuard(this, setup, ports, this.owner, this.workers);
     }
 

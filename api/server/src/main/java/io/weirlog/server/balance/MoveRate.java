@@ -2,12 +2,10 @@ package io.weirlog.server.balance;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -34,11 +32,6 @@ public final class MoveRate implements MetadataListener {
     public synchronized void onSnapshot(MetadataImage image) {
         rebalance = image.state().rebalance();
         apply();
-    }
-
-    @Override
-    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        onSnapshot(image);
     }
 
     private void apply() {

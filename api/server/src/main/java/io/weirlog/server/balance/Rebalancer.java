@@ -10,15 +10,14 @@ import io.weirlog.metadata.balance.BalanceSettings;
 import io.weirlog.metadata.balance.Survey;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LiveConfig;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -95,9 +94,10 @@ public final class Rebalancer implements AutoCloseable {
                                     why);
                         }
                     });
-                case Effect.Propose(var request) -> propose(new MetadataCommand.AlterRebalance(newId(), request));
+                case Effect.Propose(var request) ->
+                    propose(new MetadataCommand.AlterRebalance(Uuids.newRequestId(), request));
                 case Effect.Heal(var replacements) ->
-                    replacements.command(feed.image(), newId()).ifPresent(command -> {
+                    replacements.command(feed.image(), Uuids.newRequestId()).ifPresent(command -> {
                         LOG.info(
                                 "balance.auto replaces offline replicas of {} partitions",
                                 command.moves().size());
@@ -106,10 +106,6 @@ public final class Rebalancer implements AutoCloseable {
                 case Effect.Warn(var message) -> LOG.warn("balance.auto cannot act: {}", message);
             }
         }
-    }
-
-    private static RequestId newId() {
-        return new RequestId(UUID.randomUUID());
     }
 
     /// The next round reads the outcome from the metadata.

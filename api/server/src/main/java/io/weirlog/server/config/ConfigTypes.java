@@ -118,21 +118,13 @@ final class ConfigTypes {
     }
 
     static ConfigType<Set<String>> names() {
-        return new ConfigType<>("a list of names, such as password,iban", text -> {
-            var names = Arrays.stream(text.split(",", -1)).map(String::strip).collect(Collectors.toSet());
-            if (names.contains("")) {
-                throw new IllegalArgumentException("empty");
-            }
-            return Set.copyOf(names);
-        });
+        return new ConfigType<>("a list of names, such as password,iban", text -> Set.copyOf(items(text)));
     }
 
     static ConfigType<List<VoterAddress>> voters() {
         return new ConfigType<>(
                 "a list of ID@HOST[:RAFT_PORT[:INTERNAL_PORT]], such as 1@node-1,2@node-2,3@node-3",
-                text -> Arrays.stream(text.split(",", -1))
-                        .map(each -> voter(each.strip()))
-                        .toList());
+                text -> items(text).stream().map(ConfigTypes::voter).toList());
     }
 
     private static VoterAddress voter(String text) {
@@ -153,21 +145,11 @@ final class ConfigTypes {
     }
 
     static ConfigType<Path> folder() {
-        return new ConfigType<>("the path of a directory", text -> {
-            if (text.isEmpty()) {
-                throw new IllegalArgumentException("empty");
-            }
-            return Path.of(text);
-        });
+        return new ConfigType<>("the path of a directory", text -> Path.of(given(text)));
     }
 
     static ConfigType<Path> file() {
-        return new ConfigType<>("the path of a file", text -> {
-            if (text.isEmpty()) {
-                throw new IllegalArgumentException("empty");
-            }
-            return Path.of(text);
-        });
+        return new ConfigType<>("the path of a file", text -> Path.of(given(text)));
     }
 
     static ConfigType<Durability> durability() {
@@ -176,15 +158,11 @@ final class ConfigTypes {
     }
 
     static ConfigType<TlsMode> tlsMode() {
-        return new ConfigType<>(
-                "'off', 'allow', 'prefer' or 'on'",
-                text -> TlsMode.valueOf(lowerCase(text).toUpperCase(Locale.ROOT)));
+        return oneOf(TlsMode.values(), "'off', 'allow', 'prefer' or 'on'");
     }
 
     static ConfigType<NodeConfig.ClientAuth> clientAuth() {
-        return new ConfigType<>(
-                "'none', 'optional' or 'required'",
-                text -> NodeConfig.ClientAuth.valueOf(lowerCase(text).toUpperCase(Locale.ROOT)));
+        return oneOf(NodeConfig.ClientAuth.values(), "'none', 'optional' or 'required'");
     }
 
     static ConfigType<TlsVersion> tlsVersion() {
@@ -203,9 +181,7 @@ final class ConfigTypes {
     }
 
     static ConfigType<AuthMode> authMode() {
-        return new ConfigType<>(
-                "'off', 'observe' or 'on'",
-                text -> AuthMode.valueOf(lowerCase(text).toUpperCase(Locale.ROOT)));
+        return oneOf(AuthMode.values(), "'off', 'observe' or 'on'");
     }
 
     /// Accepts and strips Kafka's `User:` prefix on each name.
@@ -248,6 +224,12 @@ final class ConfigTypes {
         }
     }
 
+    private static List<String> items(String text) {
+        return Arrays.stream(text.split(",", -1))
+                .map(item -> given(item.strip()))
+                .toList();
+    }
+
     private static String given(String text) {
         if (text.isEmpty()) {
             throw new IllegalArgumentException("empty");
@@ -255,11 +237,14 @@ final class ConfigTypes {
         return text;
     }
 
-    private static String lowerCase(String text) {
-        if (!text.equals(text.toLowerCase(Locale.ROOT))) {
-            throw new IllegalArgumentException(text);
-        }
-        return text;
+    /// Accepts the names of the constants, in lower case.
+    private static <E extends Enum<E>> ConfigType<E> oneOf(E[] constants, String expected) {
+        return new ConfigType<>(
+                expected,
+                text -> Arrays.stream(constants)
+                        .filter(one -> one.name().toLowerCase(Locale.ROOT).equals(text))
+                        .findFirst()
+                        .orElseThrow(IllegalArgumentException::new));
     }
 
     static ConfigType<List<Path>> folders() {
@@ -268,20 +253,12 @@ final class ConfigTypes {
                 // Reject YAML list syntax outside YAML: the directories would be "[/disk1" and "/disk2]".
                 throw new IllegalArgumentException("brackets");
             }
-            var paths = Arrays.stream(text.split(",", -1)).map(String::strip).toList();
-            if (paths.contains("")) {
-                throw new IllegalArgumentException("empty");
-            }
-            return paths.stream().map(Path::of).toList();
+            return items(text).stream().map(Path::of).toList();
         });
     }
 
     static ConfigType<LoggingFormat> loggingFormat() {
-        return new ConfigType<>("'text' or 'json'", text -> switch (text) {
-            case "text" -> LoggingFormat.TEXT;
-            case "json" -> LoggingFormat.JSON;
-            default -> throw new IllegalArgumentException(text);
-        });
+        return oneOf(LoggingFormat.values(), "'text' or 'json'");
     }
 
     static ConfigType<LogLevel> logLevel() {
@@ -290,13 +267,7 @@ final class ConfigTypes {
     }
 
     static ConfigType<LagDetail> lagDetail() {
-        return new ConfigType<>("off, group, topic or partition", text -> switch (text) {
-            case "off" -> LagDetail.OFF;
-            case "group" -> LagDetail.GROUP;
-            case "topic" -> LagDetail.TOPIC;
-            case "partition" -> LagDetail.PARTITION;
-            default -> throw new IllegalArgumentException(text);
-        });
+        return oneOf(LagDetail.values(), "off, group, topic or partition");
     }
 
     static ConfigType<Set<Role>> roles() {

@@ -1,9 +1,6 @@
 package io.weirlog.server.config;
 
 import io.weirlog.metadata.MetadataFeed;
-import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.image.SettingImage;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -73,17 +70,7 @@ public final class LiveConfig {
     /// Applies the settings in the metadata until the subscription is closed.
     public MetadataFeed.Subscription follow(MetadataFeed metadata) {
         readFrom(Optional.of(metadata));
-        var subscription = metadata.subscribe(new MetadataListener() {
-            @Override
-            public void onSnapshot(MetadataImage image) {
-                refresh();
-            }
-
-            @Override
-            public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-                refresh();
-            }
-        });
+        var subscription = metadata.subscribe(_ -> refresh());
         return () -> {
             subscription.close();
             readFrom(Optional.empty());

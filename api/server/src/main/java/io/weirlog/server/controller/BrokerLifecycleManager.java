@@ -1,12 +1,10 @@
 package io.weirlog.server.controller;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.weirlog.common.Backoff;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.BrokerStanding;
 import io.weirlog.internal.v1.BrokerWish;
@@ -17,6 +15,7 @@ import io.weirlog.internal.v1.NotActive;
 import io.weirlog.metadata.controller.DiskDelay;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.wire.Problems;
@@ -277,7 +276,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                 open.onNext(HeartbeatRequest.newBuilder()
                         .setCaller(identity.callerTo(node))
                         .setBrokerEpoch(epoch.value())
-                        .setIncarnation(UnsafeByteOperations.unsafeWrap(new TopicId(incarnation).toBytes()))
+                        .setIncarnation(Uuids.bytes(incarnation))
                         .setMetadataIndex(subject.metadataIndex())
                         .addAllSlowDirectories(subject.slowDirectories().stream()
                                 .map(DiskMessages::message)

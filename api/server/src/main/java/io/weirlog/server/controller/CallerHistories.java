@@ -9,13 +9,12 @@ import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.peer.NodeIdentity;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -81,7 +80,7 @@ record CallerHistories(NodeIdentity identity, Supplier<CompletableFuture<Long>> 
             if (seen.origin() == identity.metadata().get().history().origin()) {
                 var open = new HistoryRequest.Open(Optional.of(seen), System.currentTimeMillis());
                 var _ = quorum.submit(
-                        CommandCodec.encode(new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), open)));
+                        CommandCodec.encode(new MetadataCommand.AlterHistory(Uuids.newRequestId(), open)));
             }
             stop.accept(advice(caller));
         });

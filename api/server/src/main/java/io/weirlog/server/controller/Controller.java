@@ -17,7 +17,6 @@ import io.weirlog.metadata.command.ElectionKind;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.controller.BrokerLiveness.Effect;
 import io.weirlog.metadata.controller.BrokerLiveness.Event;
@@ -27,6 +26,7 @@ import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.Uuids;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -37,7 +37,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -267,7 +266,7 @@ public final class Controller implements Submitter, AutoCloseable {
                 case Effect.FenceTogether(var lives) ->
                     propose(
                             "brokers " + lives + ": fence",
-                            new MetadataCommand.FenceBrokers(new RequestId(UUID.randomUUID()), lives),
+                            new MetadataCommand.FenceBrokers(Uuids.newRequestId(), lives),
                             lives.stream().map(MetadataCommand.BrokerLife::id).toList());
             }
         }
@@ -313,8 +312,7 @@ public final class Controller implements Submitter, AutoCloseable {
             return;
         }
         LOG.warn("a disk of broker {} is slow: {} replicas leave the in-sync sets", beat.broker(), leaving.size());
-        var command =
-                new MetadataCommand.AlterIsr(new RequestId(UUID.randomUUID()), beat.broker(), beat.epoch(), leaving);
+        var command = new MetadataCommand.AlterIsr(Uuids.newRequestId(), beat.broker(), beat.epoch(), leaving);
         // The result is ignored, because the next heartbeat shows any remaining work.
         var _ = attempt(command).thenRun(() -> execute(() -> late.proposalEnded(beat.broker())));
     }
@@ -330,7 +328,7 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     private void propose(Effect.Propose effect) {
-        var requestId = new RequestId(UUID.randomUUID());
+        var requestId = Uuids.newRequestId();
         var command = switch (effect.step()) {
             case FENCE -> new MetadataCommand.FenceBroker(requestId, effect.broker(), effect.epoch());
             case UNFENCE -> new MetadataCommand.UnfenceBroker(requestId, effect.broker(), effect.epoch());
@@ -375,8 +373,7 @@ public final class Controller implements Submitter, AutoCloseable {
             return;
         }
         LOG.info("electing the preferred leaders of {} partitions", partitions.size());
-        var command =
-                new MetadataCommand.ElectLeaders(new RequestId(UUID.randomUUID()), ElectionKind.PREFERRED, partitions);
+        var command = new MetadataCommand.ElectLeaders(Uuids.newRequestId(), ElectionKind.PREFERRED, partitions);
         var begunIn = term;
         var _ = attempt(command)
                 .thenAccept(submission -> execute(() -> {
@@ -404,17 +401,13 @@ public final class Controller implements Submitter, AutoCloseable {
     }
 
     private void execute(Runnable task) {
-        try {
-            thread.execute(() -> {
-                try {
-                    task.run();
-                } catch (RuntimeException e) {
-                    LOG.error("a step of the controller failed", e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the controller is closed");
-        }
+        Timers.tryExecute(thread, () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.error("a step of the controller failed", e);
+            }
+        });
     }
 
     private static long nowMillis() {

@@ -2,7 +2,6 @@ package io.weirlog.server.controller;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.internal.v1.FeedHeartbeat;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -93,9 +91,9 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
         var follower = new Follower(call, known);
         follower.unconfirmed = position;
         call.setOnCancelHandler(() -> followers.remove(follower));
-        call.setOnReadyHandler(() -> execute(() -> send(follower)));
+        call.setOnReadyHandler(() -> Timers.tryExecute(thread, () -> send(follower)));
         followers.add(follower);
-        execute(() -> send(follower));
+        Timers.tryExecute(thread, () -> send(follower));
     }
 
     @Override
@@ -116,7 +114,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
             lock.unlock();
         }
         if (due.compareAndSet(false, true)) {
-            execute(() -> {
+            Timers.tryExecute(thread, () -> {
                 due.set(false);
                 followers.forEach(this::send);
             });
@@ -193,7 +191,7 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
     /// Ends all streams so that followers switch to another controller, because this node gets no more updates.
     public void end() {
         subscription.close();
-        execute(() -> {
+        Timers.tryExecute(thread, () -> {
             followers.forEach(follower -> refuse(follower.call));
             followers.clear();
         });
@@ -201,10 +199,9 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
 
     static void refuse(StreamObserver<FollowMetadataResponse> call) {
         try {
-            call.onError(Problems.toStatus(ServerProblems.retryable(Problems.problem(
-                    Status.Code.UNAVAILABLE,
+            call.onError(Problems.toStatus(ServerProblems.unavailable(
                     ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                    "this node is not one of the controllers: follow another one"))));
+                    "this node is not one of the controllers: follow another one")));
         } catch (IllegalStateException alreadyEnded) {
             LOG.debug("a metadata follower had disconnected");
         }
@@ -223,14 +220,6 @@ public final class FeedServer implements MetadataListener, AutoCloseable {
                 send(follower);
             }
             follower.spoke = false;
-        }
-    }
-
-    private void execute(Runnable task) {
-        try {
-            thread.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the feed is closed");
         }
     }
 

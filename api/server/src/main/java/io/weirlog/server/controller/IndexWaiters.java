@@ -2,7 +2,6 @@ package io.weirlog.server.controller;
 
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.command.MetadataEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,19 +55,10 @@ public final class IndexWaiters implements MetadataListener {
 
     @Override
     public void onSnapshot(MetadataImage image) {
-        advance(image.index());
-    }
-
-    @Override
-    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        advance(image.index());
-    }
-
-    private void advance(long to) {
         var reached = new ArrayList<CompletableFuture<Void>>();
         synchronized (waiting) {
-            index = to;
-            var head = waiting.headMap(to, true);
+            index = image.index();
+            var head = waiting.headMap(index, true);
             head.values().forEach(reached::addAll);
             head.clear();
         }

@@ -7,11 +7,10 @@ import io.weirlog.metadata.Submitter;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.InternalTopicRules;
+import io.weirlog.server.Uuids;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -41,7 +40,7 @@ public final class InternalTopicMaintenance implements AutoCloseable {
         if (role.get() instanceof QuorumRole.Active) {
             var image = feed.image();
             for (var topic : InternalTopicRules.topics(image)) {
-                InternalTopicRules.nextChange(image, topic, new RequestId(UUID.randomUUID()))
+                InternalTopicRules.nextChange(image, topic, Uuids.newRequestId())
                         .ifPresent(command -> propose(topic.name(), command));
             }
         }

@@ -13,12 +13,12 @@ import io.weirlog.metadata.controller.LogElections;
 import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.server.Uuids;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -48,7 +48,7 @@ public final class LogElector {
     private CompletableFuture<?> round = CompletableFuture.completedFuture(true);
 
     /// Elections share an id until one is answered, so a delayed one cannot take effect after its successor.
-    private volatile RequestId electionId = newId();
+    private volatile RequestId electionId = Uuids.newRequestId();
 
     /// @param quorum submits a command once, with a deadline
     public LogElector(
@@ -110,7 +110,7 @@ public final class LogElector {
         proposals.leaving().forEach((broker, changes) -> {
             LOG.info("broker {} has crashed, and must catch up before it leads {} partitions", broker, changes.size());
             var epoch = image.broker(broker).orElseThrow().epoch();
-            attempts.add(quorum.apply(new MetadataCommand.AlterIsr(newId(), broker, epoch, changes)));
+            attempts.add(quorum.apply(new MetadataCommand.AlterIsr(Uuids.newRequestId(), broker, epoch, changes)));
         });
         if (!proposals.leaders().isEmpty()) {
             LOG.warn(
@@ -118,7 +118,7 @@ public final class LogElector {
                     proposals.leaders().size());
             attempts.add(quorum.apply(election(image, proposals.leaders())).thenAccept(submission -> {
                 if (submission instanceof Submission.Answered) {
-                    electionId = newId();
+                    electionId = Uuids.newRequestId();
                 }
             }));
         }
@@ -138,9 +138,5 @@ public final class LogElector {
 
     private static CompletableFuture<Void> all(List<CompletableFuture<?>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
-    }
-
-    private static RequestId newId() {
-        return new RequestId(UUID.randomUUID());
     }
 }

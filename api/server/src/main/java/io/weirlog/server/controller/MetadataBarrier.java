@@ -1,13 +1,13 @@
 package io.weirlog.server.controller;
 
 import io.grpc.Context;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.MetadataIndexRequest;
 import io.weirlog.internal.v1.MetadataIndexResponse;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.ServiceBuilder;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,31 +112,14 @@ public final class MetadataBarrier {
         var request = MetadataIndexRequest.newBuilder()
                 .setCaller(identity.callerTo(node))
                 .build();
-        var answer = new CompletableFuture<MetadataIndexResponse>();
         try {
             var stub = ControllerServiceGrpc.newStub(connections.channel(controllers.address(node)))
                     .withDeadlineAfter(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS);
             // Use the root context: the current client call may end early, and other callers share this answer.
-            Context.ROOT.run(() -> stub.metadataIndex(request, new StreamObserver<>() {
-                @Override
-                public void onNext(MetadataIndexResponse response) {
-                    answer.complete(response);
-                }
-
-                @Override
-                public void onError(Throwable failure) {
-                    answer.completeExceptionally(failure);
-                }
-
-                @Override
-                public void onCompleted() {
-                    answer.completeExceptionally(new IllegalStateException("it ended without an answer"));
-                }
-            }));
+            return ServiceBuilder.responseOf(answer -> Context.ROOT.run(() -> stub.metadataIndex(request, answer)));
         } catch (IllegalStateException e) {
             // The node is stopping, or the controller was removed at this moment.
-            answer.completeExceptionally(e);
+            return CompletableFuture.failedFuture(e);
         }
-        return answer;
     }
 }

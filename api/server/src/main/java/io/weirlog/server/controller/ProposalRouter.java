@@ -2,7 +2,6 @@ package io.weirlog.server.controller;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.ProposeRequest;
@@ -11,6 +10,7 @@ import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.Submitter;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Optional;
@@ -70,45 +70,33 @@ public final class ProposalRouter implements Submitter {
                 .setCommand(command)
                 .setRelayed(relayed)
                 .build();
-        var answer = new CompletableFuture<ProposeResponse>();
         try {
             var address = controllers.address(node);
-            ControllerServiceGrpc.newStub(connections.channel(address))
-                    .withDeadlineAfter(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                    .propose(request, new StreamObserver<>() {
-                        @Override
-                        public void onNext(ProposeResponse response) {
-                            controllers.tell(
-                                    response.hasActiveNodeId() && response.getActiveNodeId() >= 0
-                                            ? Optional.of(new BrokerId(response.getActiveNodeId()))
-                                            : Optional.empty());
-                            if (response.hasReply()) {
-                                controllers.answered();
-                            }
-                            answer.complete(response);
-                        }
-
-                        @Override
-                        public void onError(Throwable failure) {
+            var stub = ControllerServiceGrpc.newStub(connections.channel(address))
+                    .withDeadlineAfter(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            return ServiceBuilder.<ProposeResponse>responseOf(answer -> stub.propose(request, answer))
+                    .handle((response, failure) -> {
+                        if (failure != null) {
                             controllers.failed(node);
                             connections.retryNow(address);
                             // gRPC does not say whether the call had reached the other side.
-                            answer.complete(
-                                    ProposalMessages.response(new Submission.Unknown("controller " + node + " at "
-                                            + address + ": "
-                                            + Problems.fromThrowable(failure).getMessage())));
+                            return ProposalMessages.response(
+                                    new Submission.Unknown("controller " + node + " at " + address + ": "
+                                            + Problems.fromThrowable(failure).getMessage()));
                         }
-
-                        @Override
-                        public void onCompleted() {
-                            answer.complete(ProposalMessages.response(
-                                    new Submission.Unknown("controller " + node + " ended without an answer")));
+                        controllers.tell(
+                                response.hasActiveNodeId() && response.getActiveNodeId() >= 0
+                                        ? Optional.of(new BrokerId(response.getActiveNodeId()))
+                                        : Optional.empty());
+                        if (response.hasReply()) {
+                            controllers.answered();
                         }
+                        return response;
                     });
         } catch (IllegalStateException e) {
             // The node is stopping, or the controller was removed at this moment.
-            answer.complete(ProposalMessages.response(new Submission.NotAppended(String.valueOf(e.getMessage()))));
+            return CompletableFuture.completedFuture(
+                    ProposalMessages.response(new Submission.NotAppended(String.valueOf(e.getMessage()))));
         }
-        return answer;
     }
 }

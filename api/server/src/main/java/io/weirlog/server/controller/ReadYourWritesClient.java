@@ -4,12 +4,11 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.FeatureGate;
+import io.weirlog.server.Uuids;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
@@ -36,7 +35,7 @@ public final class ReadYourWritesClient implements MetadataClient {
             return client.propose(command).thenCompose(this::shown);
         }
         // This node may not have seen a raised level yet. Propose a no-op to catch up, then check again.
-        return client.propose(new MetadataCommand.CheckState(new RequestId(UUID.randomUUID()), Optional.empty()))
+        return client.propose(new MetadataCommand.CheckState(Uuids.newRequestId(), Optional.empty()))
                 .thenCompose(this::shown)
                 .thenCompose(_ -> refusal(command)
                         .<CompletableFuture<MetadataReply>>map(CompletableFuture::completedFuture)

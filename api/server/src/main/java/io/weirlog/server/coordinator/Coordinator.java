@@ -10,6 +10,7 @@ import io.weirlog.coordinator.Moment;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.record.MalformedBatchException;
+import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
 import java.io.IOException;
 import java.time.Duration;
@@ -113,7 +114,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     R loading() {
         var now = unready;
         return kind.loading(
-                Duration.ofNanos(dependencies.clock().nanoTime() - now.sinceNanos()),
+                Duration.ofNanos(ReplicationClock.SYSTEM.nanoTime() - now.sinceNanos()),
                 now.isOver() ? "it has just begun" : now.why());
     }
 
@@ -178,10 +179,10 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     private void load(PartitionView.Leading leading) {
         var many = kind.subject().many();
         var log = new EpochLog(leadership, leading.log(), dependencies, this::inTurn, this);
-        long beginNanos = dependencies.clock().nanoTime();
+        long beginNanos = ReplicationClock.SYSTEM.nanoTime();
         waitsFor("it reads the log up to offset " + log.end());
         try {
-            if (!log.read(dependencies.decompressedBytesMax(), machine::replay)) {
+            if (!log.read(machine::replay)) {
                 end("compaction dropped tombstones before they were read");
                 return;
             }
@@ -199,7 +200,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
                 name(),
                 log.end(),
                 leadership.epoch(),
-                TimeUnit.NANOSECONDS.toMillis(dependencies.clock().nanoTime() - beginNanos));
+                TimeUnit.NANOSECONDS.toMillis(ReplicationClock.SYSTEM.nanoTime() - beginNanos));
         var loaded = new Active<R>(
                 log, new PendingAnswers<>(new HeldAnswers<>(leadership.epoch(), log.end()), this::confirmLeader));
         active = loaded;
@@ -288,7 +289,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     }
 
     private Moment now() {
-        var clock = dependencies.clock();
+        var clock = ReplicationClock.SYSTEM;
         return new Moment(TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()), clock.wallMillis());
     }
 
@@ -316,7 +317,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
             return;
         }
         ended = true;
-        var since = unready.isOver() ? dependencies.clock().nanoTime() : unready.sinceNanos();
+        var since = unready.isOver() ? ReplicationClock.SYSTEM.nanoTime() : unready.sinceNanos();
         unready = new Unready(since, "it is reloading, because last time " + why);
         LOG.info("the coordinator of {} in epoch {} ends: {}", name(), leadership.epoch(), why);
         ticks.cancel();

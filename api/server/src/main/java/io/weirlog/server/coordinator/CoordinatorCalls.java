@@ -5,6 +5,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Timers;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.LeaderWatch;
 import io.weirlog.server.relay.Relay;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -241,10 +241,7 @@ public final class CoordinatorCalls<Q, R> {
                 return;
             }
             message = call.again().apply(message);
-            try {
-                var _ = relay.timers()
-                        .schedule(() -> executor.execute(this::attempt), BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException e) {
+            if (!Timers.trySchedule(relay.timers(), BACKOFF_MILLIS, () -> executor.execute(this::attempt))) {
                 answer.completeExceptionally(new ProblemException(problem));
             }
         }

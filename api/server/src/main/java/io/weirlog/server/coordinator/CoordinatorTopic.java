@@ -4,10 +4,10 @@ import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.InternalTopicRules;
 import io.weirlog.server.InternalTopics;
+import io.weirlog.server.Uuids;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -48,12 +48,7 @@ public record CoordinatorTopic(String name, int partitions, Map<String, String> 
                 .count();
         var replicas = Math.clamp(brokers, 1, InternalTopicRules.REPLICAS);
         return new MetadataCommand.CreateTopic(
-                new RequestId(UUID.randomUUID()),
-                name,
-                new TopicId(UUID.randomUUID()),
-                partitions,
-                replicas,
-                configsFor(replicas));
+                Uuids.newRequestId(), name, new TopicId(UUID.randomUUID()), partitions, replicas, configsFor(replicas));
     }
 
     /// All configs that the topic is created with.

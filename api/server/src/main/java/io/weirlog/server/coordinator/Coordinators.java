@@ -8,6 +8,7 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.Timers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,11 +18,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The coordinators of one kind on this broker: one for each partition of their topic that it leads, as the metadata
 /// say. Thread-safe.
@@ -29,8 +27,6 @@ import org.slf4j.LoggerFactory;
 /// @param <Q> the request type
 /// @param <R> the reply type, which includes refusals
 public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinators.class);
-
     private final BrokerId self;
     private final CoordinatorKind<Q, R> kind;
     private final Dependencies dependencies;
@@ -48,13 +44,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
     ///
     /// @param executor runs tasks that may block
     /// @param timers for short tasks that do not block
-    /// @param decompressedBytesMax the limit on one batch's decompressed size
-    public record Dependencies(
-            CoordinatorPartitions partitions,
-            ReplicationClock clock,
-            Executor executor,
-            ScheduledExecutorService timers,
-            int decompressedBytesMax) {}
+    public record Dependencies(CoordinatorPartitions partitions, Executor executor, ScheduledExecutorService timers) {}
 
     public Coordinators(BrokerId self, CoordinatorKind<Q, R> kind, Dependencies dependencies) {
         this.self = self;
@@ -112,7 +102,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
                 .map(Coordinator::unready)
                 .filter(state -> !state.isOver())
                 .toList();
-        var now = dependencies.clock().nanoTime();
+        var now = ReplicationClock.SYSTEM.nanoTime();
         var longest =
                 unready.stream().mapToLong(state -> now - state.sinceNanos()).max();
         return new Loading(unready.size(), Duration.ofNanos(longest.orElse(0)));
@@ -203,7 +193,7 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
             return;
         }
         end(partition);
-        var now = dependencies.clock().nanoTime();
+        var now = ReplicationClock.SYSTEM.nanoTime();
         var since = current == null || current.unready().isOver()
                 ? now
                 : current.unready().sinceNanos();
@@ -226,19 +216,15 @@ public final class Coordinators<Q, R> implements MetadataListener, AutoCloseable
         if (closed || current == null || !current.hasEnded()) {
             return;
         }
-        var nowNanos = dependencies.clock().nanoTime();
+        var nowNanos = ReplicationClock.SYSTEM.nanoTime();
         var now = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         var wait = backoffs.computeIfAbsent(
                         partition,
                         // The seed differs between partitions by their ids, and between brokers by their clocks.
                         _ -> new ReloadBackoff(new SplittableRandom(partition.hashCode() ^ nowNanos), now))
                 .nextMillis(now);
-        try {
-            var step = Scheduler.step("coordinator-reload", () -> again(partition), () -> ended(partition));
-            var _ = dependencies.timers().schedule(step, wait, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the node stops", e);
-        }
+        var step = Scheduler.step("coordinator-reload", () -> again(partition), () -> ended(partition));
+        Timers.trySchedule(dependencies.timers(), wait, step);
     }
 
     private synchronized void again(TopicPartition partition) {

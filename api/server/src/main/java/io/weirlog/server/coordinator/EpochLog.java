@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 /// A coordinator's access to its partition's log during one leader epoch. The coordinator reads the log once to its
 /// end, and is then its only writer. Used only on the coordinator's executor.
 final class EpochLog {
+    private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
     private static final long APPEND_WAIT_MILLIS_MAX = 10_000;
     /// Longer than replicas take to acknowledge an append, unless one of them has stopped.
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -29,7 +30,7 @@ final class EpochLog {
     private final Leadership leadership;
     private final PartitionLog log;
     private final CoordinatorPartitions partitions;
-    private final ReplicationClock clock;
+    private final ReplicationClock clock = ReplicationClock.SYSTEM;
     private final Executor turns;
     private final Listener listener;
     /// The records that have not been handed to the partition yet.
@@ -62,7 +63,6 @@ final class EpochLog {
         this.leadership = leadership;
         this.log = log;
         this.partitions = dependencies.partitions();
-        this.clock = dependencies.clock();
         this.turns = turns;
         this.listener = listener;
         this.end = log.logEndOffset();
@@ -77,10 +77,9 @@ final class EpochLog {
 
     /// Replays the records that are already in the log.
     ///
-    /// @param decompressedBytesMax the limit on one batch's decompressed size
     /// @return false if the replayed state must be discarded, see [RecordBatches#read]
-    boolean read(int decompressedBytesMax, RecordBatches.Replay replay) throws IOException, MalformedBatchException {
-        return RecordBatches.read(log, end, decompressedBytesMax, replay);
+    boolean read(RecordBatches.Replay replay) throws IOException, MalformedBatchException {
+        return RecordBatches.read(log, end, DECOMPRESSED_BYTES_MAX, replay);
     }
 
     /// Notifies the listener of each advance of the high watermark until it reaches the log end. This includes the

@@ -8,7 +8,6 @@ import io.weirlog.metadata.controller.RecoveryStatus;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.PartitionReview;
-import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.status.BrokerReports;
 import io.weirlog.server.status.ReplicaReport;
 import java.util.Collection;
@@ -140,7 +139,7 @@ public final class LeaderlessPartitions {
                     .mapToLong(log -> log.lacksOf(logs.getFirst()))
                     .sum();
             if (lacking > 0) {
-                var name = image.topic(id.topicId()).map(TopicImage::name).orElse("") + "-" + id.partition();
+                var name = image.topicName(id.topicId()) + "-" + id.partition();
                 var fullest = logs.getFirst().broker();
                 return Optional.of(
                         "%s: at feature level 1 broker %s would be elected, without %d records that broker %s has. Raise the level with: weirlog cluster upgrade. Or stop broker %s until broker %s leads"

@@ -2,6 +2,7 @@ package io.weirlog.server.group;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.DescribeGroupResponse;
@@ -19,13 +20,6 @@ import java.util.concurrent.CompletableFuture;
 
 /// Adds each partition's start offset, end offset and lag to a group's committed offsets.
 public final class GroupLags {
-    private static final StartPosition EARLIEST = StartPosition.newBuilder()
-            .setEarliest(StartPosition.Earliest.getDefaultInstance())
-            .build();
-    private static final StartPosition LATEST = StartPosition.newBuilder()
-            .setLatest(StartPosition.Latest.getDefaultInstance())
-            .build();
-
     private final LogEnds ends;
     private final InstantSource clock;
 
@@ -38,8 +32,8 @@ public final class GroupLags {
         List<ListOffsetsPartition> queries = new ArrayList<>();
         for (var offset : group.getOffsetsList()) {
             if (!offset.getTopic().isEmpty()) {
-                queries.add(query(offset, EARLIEST));
-                queries.add(query(offset, LATEST));
+                queries.add(query(offset, Positions.EARLIEST));
+                queries.add(query(offset, Positions.LATEST));
                 queries.add(query(offset, next(offset)).toBuilder()
                         .setCountRecords(true)
                         .build());
@@ -50,16 +44,11 @@ public final class GroupLags {
 
     /// Returns the group's next read position. Without a commit, the log's start is assumed.
     private static StartPosition next(GroupOffset offset) {
-        return offset.hasCommitted() ? NegativeOffsets.position(offset.getCommitted()) : EARLIEST;
+        return offset.hasCommitted() ? NegativeOffsets.position(offset.getCommitted()) : Positions.EARLIEST;
     }
 
     private static ListOffsetsPartition query(GroupOffset offset, StartPosition position) {
-        return ListOffsetsPartition.newBuilder()
-                .setTopic(offset.getTopic())
-                .setTopicId(offset.getTopicId())
-                .setPartition(offset.getPartition())
-                .setPosition(position)
-                .build();
+        return Positions.query(offset.getTopic(), offset.getTopicId(), offset.getPartition(), position);
     }
 
     private DescribeGroupResponse with(DescribeGroupResponse group, List<ListedOffset> listed) {

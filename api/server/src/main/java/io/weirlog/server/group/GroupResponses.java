@@ -128,7 +128,7 @@ final class GroupResponses {
             return Optional.empty();
         }
         var message = CommittedOffset.newBuilder()
-                .setTopic(GroupTopics.name(partition.topicId(), image))
+                .setTopic(image.topicName(partition.topicId()))
                 .setTopicId(Uuids.bytes(partition.topicId()))
                 .setPartition(partition.partition())
                 .setNote(offset.note())
@@ -194,7 +194,7 @@ final class GroupResponses {
         partitions.addAll(group.offsets().keySet());
         for (var partition : partitions) {
             var offset = GroupOffset.newBuilder()
-                    .setTopic(GroupTopics.name(partition.topicId(), image))
+                    .setTopic(image.topicName(partition.topicId()))
                     .setTopicId(Uuids.bytes(partition.topicId()))
                     .setPartition(partition.partition())
                     .setMemberId(owners.getOrDefault(partition, ""));

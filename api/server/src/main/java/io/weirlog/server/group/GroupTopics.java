@@ -52,10 +52,6 @@ public final class GroupTopics {
                 });
     }
 
-    static String name(TopicId id, MetadataImage image) {
-        return image.topic(id).map(found -> found.name()).orElse("");
-    }
-
     /// Groups the partitions by topic and adds the topics' current names.
     public static List<TopicPartitions> messages(Collection<TopicPartition> partitions, MetadataImage image) {
         NavigableMap<TopicId, TopicPartitions.Builder> topics = new TreeMap<>();
@@ -63,7 +59,7 @@ public final class GroupTopics {
             topics.computeIfAbsent(
                             partition.topicId(),
                             id -> TopicPartitions.newBuilder()
-                                    .setTopic(name(id, image))
+                                    .setTopic(image.topicName(id))
                                     .setTopicId(Uuids.bytes(id)))
                     .addPartitions(partition.partition());
         }

@@ -30,13 +30,9 @@ public final class KnownEnds {
     public static KnownEnds of(ReplicaManager partitions) {
         return new KnownEnds(partition -> partitions
                 .view(partition)
-                .map(view -> switch (view) {
-                    case PartitionView.Leading leading ->
-                        leading.highWatermark().value();
-                    case PartitionView.Following following ->
-                        following.highWatermark().value();
-                    case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> 0L;
-                })
+                .map(view -> view instanceof PartitionView.Open open
+                        ? open.highWatermark().value()
+                        : 0L)
                 .orElse(0L));
     }
 

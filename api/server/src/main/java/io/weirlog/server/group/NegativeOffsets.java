@@ -2,10 +2,10 @@ package io.weirlog.server.group;
 
 import static io.weirlog.coordinator.group.CommittedOffset.LATEST;
 
+import io.weirlog.server.Positions;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.CommittedOffset;
 import io.weirlog.v1.FetchOffsetsResponse;
-import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.StartPosition;
 import java.util.Optional;
@@ -27,14 +27,10 @@ public final class NegativeOffsets {
 
     /// Converts a committed offset to the position at which a consumer resumes.
     public static StartPosition position(CommittedOffset offset) {
-        var position = StartPosition.newBuilder();
         if (!offset.hasNegativeOffset()) {
-            return position.setOffset(offset.getNextOffset()).build();
+            return StartPosition.newBuilder().setOffset(offset.getNextOffset()).build();
         }
-        return isLatest(offset)
-                ? position.setLatest(StartPosition.Latest.getDefaultInstance()).build()
-                : position.setEarliest(StartPosition.Earliest.getDefaultInstance())
-                        .build();
+        return isLatest(offset) ? Positions.LATEST : Positions.EARLIEST;
     }
 
     /// Resolves a negative offset to the log's start or end. Returns empty if the lookup of that position failed.
@@ -53,12 +49,8 @@ public final class NegativeOffsets {
     public CompletableFuture<FetchOffsetsResponse> resolved(FetchOffsetsResponse fetched) {
         var queries = fetched.getOffsetsList().stream()
                 .filter(CommittedOffset::hasNegativeOffset)
-                .map(offset -> ListOffsetsPartition.newBuilder()
-                        .setTopic(offset.getTopic())
-                        .setTopicId(offset.getTopicId())
-                        .setPartition(offset.getPartition())
-                        .setPosition(position(offset))
-                        .build())
+                .map(offset -> Positions.query(
+                        offset.getTopic(), offset.getTopicId(), offset.getPartition(), position(offset)))
                 .toList();
         return ends.list(queries).thenCompose(listed -> {
             var answer = fetched.toBuilder();

@@ -4,6 +4,7 @@ import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.group.GroupConfig;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.request.RequestOrigin;
@@ -14,7 +15,6 @@ import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.StartPosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,10 +33,6 @@ import java.util.function.Function;
 /// in time, the commit proceeds.
 public final class OffsetCommits {
     public static final long ASK_MILLIS_MAX = 1_000;
-
-    private static final StartPosition LATEST = StartPosition.newBuilder()
-            .setLatest(StartPosition.Latest.getDefaultInstance())
-            .build();
 
     private final Function<OffsetCommit, Optional<Place>> places;
     private final KnownEnds known;
@@ -89,7 +85,7 @@ public final class OffsetCommits {
                 .filter(id -> image.partition(id)
                         .flatMap(partition -> partition.leader())
                         .isPresent())
-                .map(id -> new Place(id, GroupTopics.name(id.topicId(), image)));
+                .map(id -> new Place(id, image.topicName(id.topicId())));
     }
 
     /// Records that the partition's log has reached `end`.
@@ -151,12 +147,8 @@ public final class OffsetCommits {
     }
 
     private static ListOffsetsPartition query(Suspect suspect) {
-        return ListOffsetsPartition.newBuilder()
-                .setTopic(suspect.place.topic())
-                .setTopicId(Uuids.bytes(suspect.place.id().topicId()))
-                .setPartition(suspect.place.id().partition())
-                .setPosition(LATEST)
-                .build();
+        var id = suspect.place.id();
+        return Positions.query(suspect.place.topic(), Uuids.bytes(id.topicId()), id.partition(), Positions.LATEST);
     }
 
     /// @param listed the log ends; empty if the leaders did not answer in time

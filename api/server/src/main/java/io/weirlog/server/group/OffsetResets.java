@@ -4,6 +4,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.coordinator.group.GroupReply;
 import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.coordinator.CoordinatorCalls;
@@ -128,16 +129,8 @@ public final class OffsetResets {
     private CompletableFuture<Void> lookedUp(List<Wanted> wanted) {
         List<ListOffsetsPartition> queries = new ArrayList<>();
         for (var one : wanted) {
-            queries.add(query(
-                    one,
-                    StartPosition.newBuilder()
-                            .setEarliest(StartPosition.Earliest.getDefaultInstance())
-                            .build()));
-            queries.add(query(
-                    one,
-                    StartPosition.newBuilder()
-                            .setLatest(StartPosition.Latest.getDefaultInstance())
-                            .build()));
+            queries.add(query(one, Positions.EARLIEST));
+            queries.add(query(one, Positions.LATEST));
             queries.add(query(one, time(one.reset)));
         }
         return ends.list(queries).thenAccept(listed -> {
@@ -147,11 +140,7 @@ public final class OffsetResets {
     }
 
     private static ListOffsetsPartition query(Wanted wanted, StartPosition position) {
-        return ListOffsetsPartition.newBuilder()
-                .setTopic(wanted.reset.getTopic())
-                .setPartition(wanted.reset.getPartition())
-                .setPosition(position)
-                .build();
+        return Positions.query(wanted.reset.getTopic(), wanted.reset.getPartition(), position);
     }
 
     /// Returns the timestamp to look up. A reset without one gets a placeholder query whose offset is ignored.
@@ -161,13 +150,8 @@ public final class OffsetResets {
             case AGE ->
                 position.setTimestamp(ProtoTimes.timestamp(clock.millis() - ProtoTimes.millis(reset.getAge())))
                         .build();
-            case POSITION ->
-                reset.getPosition().hasTimestamp()
-                        ? reset.getPosition()
-                        : position.setLatest(StartPosition.Latest.getDefaultInstance())
-                                .build();
-            case SHIFT_BY, TO_NOT_SET ->
-                position.setLatest(StartPosition.Latest.getDefaultInstance()).build();
+            case POSITION -> reset.getPosition().hasTimestamp() ? reset.getPosition() : Positions.LATEST;
+            case SHIFT_BY, TO_NOT_SET -> Positions.LATEST;
         };
     }
 

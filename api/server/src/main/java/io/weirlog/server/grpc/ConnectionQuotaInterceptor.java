@@ -12,7 +12,6 @@ import io.weirlog.server.quota.ConnectionQuotas.Admission;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.request.ServiceBuilder;
-import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -53,7 +52,7 @@ public final class ConnectionQuotaInterceptor implements ServerInterceptor {
 
     /// Calls without quotas are exempt, so that a limit that is too low can be raised.
     private boolean isExempt(ServerCall<?, ?> call, ClientIdentity client) {
-        return client.address().filter(InetSocketAddress.class::isInstance).isEmpty()
+        return client.ip().isEmpty()
                 || countedElsewhere.contains(client.listener())
                 || RpcTable.row(call.getMethodDescriptor())
                         .filter(row -> !row.quotas().isEmpty())

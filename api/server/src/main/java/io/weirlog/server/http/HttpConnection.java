@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
+import io.weirlog.server.Timers;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Instant;
@@ -29,7 +30,6 @@ import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -261,11 +261,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         work = Context.ROOT.withCancellation();
         executor.execute(work.wrap(() -> {
             var answer = answer(call);
-            try {
-                context.executor().execute(() -> send(context, answer, whole));
-            } catch (RejectedExecutionException e) {
-                LOG.debug("not answered: the node is stopping", e);
-            }
+            Timers.tryExecute(context.executor(), () -> send(context, answer, whole));
         }));
     }
 

@@ -76,8 +76,7 @@ final class RecordsJson {
     }
 
     static Duration proto(java.time.Duration duration) {
-        var millis = duration.toMillis();
-        return ProtoTimes.duration(millis);
+        return ProtoTimes.duration(duration.toMillis());
     }
 
     private static Acks acks(String text) throws HttpRefusal {
@@ -185,8 +184,7 @@ final class RecordsJson {
 
     static Timestamp timestamp(String text, String where) throws HttpRefusal {
         try {
-            var time = Units.parseTime(text);
-            return ProtoTimes.timestamp(time);
+            return ProtoTimes.timestamp(Units.parseTime(text));
         } catch (DateTimeParseException e) {
             throw HttpRefusal.of(where + " must be like 2026-01-31T12:00:00Z");
         }

@@ -1,13 +1,13 @@
 package io.weirlog.server.http;
 
 import com.google.gson.JsonObject;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.Units;
 import io.weirlog.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.weirlog.v1.ConsumerServiceGrpc.ConsumerServiceBlockingStub;
 import io.weirlog.v1.DescribeTopicRequest;
 import io.weirlog.v1.Isolation;
-import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.Problem;
@@ -111,7 +111,7 @@ final class SearchCalls {
         var from = query.text("from").orElse("newest");
         // A partition whose end is unknown gets no position: its oldest records would pass for new ones.
         var answer = from.equals("newest")
-                ? backward(scope, listed(scope, partitions, latest()), true, page)
+                ? backward(scope, listed(scope, partitions, Positions.LATEST), true, page)
                 : forward(scope, beginnings(scope, partitions, from), page);
         if (text(query, "partitions").isEmpty() && count > partitions.size()) {
             answer.addProperty("left_out_partitions", count - partitions.size());
@@ -128,7 +128,7 @@ final class SearchCalls {
 
     /// @param atEnd whether `ends` are the current ends of the logs
     private JsonObject backward(Scope scope, Beginnings ends, boolean atEnd, Page page) throws HttpRefusal {
-        var starts = listed(scope, ends.positions.keySet(), earliest());
+        var starts = listed(scope, ends.positions.keySet(), Positions.EARLIEST);
         var search = new BackwardSearch(scope, starts, ends, page.recordsMax);
         var result = search.run(atEnd);
         var answer = atEnd && result.scannedRecords() == 0 && !page.waitMax.isZero()
@@ -190,16 +190,16 @@ final class SearchCalls {
 
     private Beginnings beginnings(Scope scope, SortedSet<Integer> partitions, String from) throws HttpRefusal {
         if (from.equals("earliest")) {
-            return listed(scope, partitions, earliest());
+            return listed(scope, partitions, Positions.EARLIEST);
         }
-        var ends = listed(scope, partitions, latest());
+        var ends = listed(scope, partitions, Positions.LATEST);
         if (from.equals("latest")) {
             return ends;
         }
         if (from.matches("[0-9]{1,18}")) {
             // Clamp the offset to each partition's range, because partitions begin and end at different offsets.
             long offset = Long.parseLong(from);
-            var starts = listed(scope, partitions, earliest()).positions;
+            var starts = listed(scope, partitions, Positions.EARLIEST).positions;
             ends.positions.replaceAll(
                     (partition, end) -> Math.clamp(offset, Math.min(starts.getOrDefault(partition, 0L), end), end));
             return ends;
@@ -220,24 +220,9 @@ final class SearchCalls {
         }
     }
 
-    private static StartPosition earliest() {
-        return StartPosition.newBuilder()
-                .setEarliest(StartPosition.Earliest.getDefaultInstance())
-                .build();
-    }
-
-    private static StartPosition latest() {
-        return StartPosition.newBuilder()
-                .setLatest(StartPosition.Latest.getDefaultInstance())
-                .build();
-    }
-
     private Beginnings listed(Scope scope, Set<Integer> partitions, StartPosition position) throws HttpRefusal {
         var request = ListOffsetsRequest.newBuilder().setIsolation(scope.isolation());
-        partitions.forEach(partition -> request.addPartitions(ListOffsetsPartition.newBuilder()
-                .setTopic(scope.topic())
-                .setPartition(partition)
-                .setPosition(position)));
+        partitions.forEach(partition -> request.addPartitions(Positions.query(scope.topic(), partition, position)));
         var answers = consumer.apply(Duration.ZERO).listOffsets(request.build()).getOffsetsList();
         if (answers.stream().allMatch(ListedOffset::hasProblem)) {
             throw new HttpRefusal(answers.getFirst().getProblem());

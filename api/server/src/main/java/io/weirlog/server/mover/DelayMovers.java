@@ -4,11 +4,9 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.server.coordinator.Leadership;
 import io.weirlog.server.delay.DelayedTopic;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,11 +25,6 @@ final class DelayMovers implements MetadataListener, AutoCloseable {
     DelayMovers(BrokerId self, StepRunner.Dependencies shared) {
         this.self = self;
         this.shared = shared;
-    }
-
-    @Override
-    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        onSnapshot(image);
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.grpc.Context;
-import io.grpc.Status;
 import io.weirlog.common.Futures;
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
@@ -34,7 +33,6 @@ import io.weirlog.v1.PutResponse;
 import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.WriteResponse;
 import io.weirlog.v1.WrittenRecords;
-import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -225,10 +223,9 @@ public final class Puts {
     }
 
     private static Problem notCreated(String obstacle) {
-        return ServerProblems.retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return ServerProblems.unavailable(
                 ErrorReason.ERROR_REASON_NO_LEADER,
                 "records cannot be delayed yet: the topic " + InternalTopics.DELAYED + " cannot be created: "
-                        + obstacle));
+                        + obstacle);
     }
 }

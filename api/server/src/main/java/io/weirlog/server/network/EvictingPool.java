@@ -4,7 +4,6 @@ import io.weirlog.server.request.AddressBlock;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.MemoryBudget;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -135,8 +134,6 @@ public final class EvictingPool {
     }
 
     private static Optional<InetAddress> block(ClientIdentity client) {
-        return client.address().orElse(null) instanceof InetSocketAddress socket && !socket.isUnresolved()
-                ? Optional.of(AddressBlock.of(socket.getAddress()))
-                : Optional.empty();
+        return client.ip().map(AddressBlock::of);
     }
 }

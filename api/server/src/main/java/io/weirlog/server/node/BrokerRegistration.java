@@ -6,10 +6,10 @@ import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RejectReason;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.node.directory.CleanShutdownFile;
 import java.io.IOException;
@@ -97,7 +97,7 @@ record BrokerRegistration(
     private MetadataReply propose(Optional<BrokerEpoch> cleanlyStopped) throws NodeStartException {
         while (true) {
             var command = new MetadataCommand.RegisterBroker(
-                    new RequestId(UUID.randomUUID()),
+                    Uuids.newRequestId(),
                     config.nodeId(),
                     incarnation,
                     config.cluster().rack(),

@@ -6,14 +6,12 @@ import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.FeatureRange;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.config.NodeConfig;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +43,7 @@ record InitialFeatureLevel(NodeConfig config, MetadataFeed feed, MetadataClient 
             return;
         }
         try {
-            var reply = client.propose(
-                            new MetadataCommand.FinalizeFeatureLevel(new RequestId(UUID.randomUUID()), level))
+            var reply = client.propose(new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), level))
                     .join();
             if (reply instanceof MetadataReply.Rejected(var _, var message)) {
                 LOG.info("the new cluster does not begin at feature level {}: {}", level, message);
@@ -79,11 +76,6 @@ record InitialFeatureLevel(NodeConfig config, MetadataFeed feed, MetadataClient 
             if (expected.stream().allMatch(id -> image.controller(id).isPresent())) {
                 complete.complete(null);
             }
-        }
-
-        @Override
-        public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-            onSnapshot(image);
         }
     }
 }

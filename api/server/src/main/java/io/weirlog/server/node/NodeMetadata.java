@@ -11,13 +11,13 @@ import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.Submitter;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.controller.BrokerLiveness;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.metadata.quorum.ProposingClient;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.balance.Rebalancer;
 import io.weirlog.server.config.LiveConfig;
@@ -296,7 +296,7 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
         var incarnation = UUID.randomUUID();
         while (true) {
             var command = new MetadataCommand.RegisterController(
-                    new RequestId(UUID.randomUUID()), config.nodeId(), incarnation, endpoints, FeatureRange.SUPPORTED);
+                    Uuids.newRequestId(), config.nodeId(), incarnation, endpoints, FeatureRange.SUPPORTED);
             try {
                 switch (client.propose(command).join()) {
                     case MetadataReply.Done _ -> {

@@ -228,13 +228,9 @@ public final class PartitionReads {
             return Optional.empty();
         }
         var before = new Offset(offset - 1);
-        return switch (view(id)) {
-            case PartitionView.Leading leader ->
-                tiered(id, leader.epoch(), leader.log()).epochAt(before);
-            case PartitionView.Following follower ->
-                tiered(id, follower.epoch(), follower.log()).epochAt(before);
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
-        };
+        return view(id) instanceof PartitionView.Open open
+                ? tiered(id, open.epoch(), open.log()).epochAt(before)
+                : Optional.empty();
     }
 
     /// As [Backlog#of]; empty if this broker does not lead the partition, or cannot read it.

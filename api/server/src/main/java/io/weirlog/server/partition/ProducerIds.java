@@ -7,7 +7,7 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataUnavailableException;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.security.ProducerOwners;
 import java.util.ArrayDeque;
@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +131,7 @@ public final class ProducerIds {
     }
 
     private void ask() {
-        var command = new MetadataCommand.AllocateProducerIds(new RequestId(UUID.randomUUID()), self, registration());
+        var command = new MetadataCommand.AllocateProducerIds(Uuids.newRequestId(), self, registration());
         var _ = metadata.propose(command).whenComplete(this::answered);
     }
 

@@ -3,6 +3,7 @@ package io.weirlog.server.peer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.internal.v1.BrokerServiceGrpc.BrokerServiceBlockingStub;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.image.BrokerImage;
@@ -97,21 +98,18 @@ public final class BrokerFanOut {
                         // The local answer needs the timeout too, because this broker's disk may hang.
                         .completeOnTimeout(new Answer.Silence<>(), answerMax.toMillis(), TimeUnit.MILLISECONDS))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(_ -> {
-                    var given = new TreeMap<BrokerId, T>(Comparator.comparingInt(BrokerId::value));
-                    var silent = new ArrayList<BrokerId>();
-                    for (int i = 0; i < answers.size(); i++) {
-                        switch (answers.get(i).join()) {
-                            case Answer.Given<T>(var answer) ->
-                                given.put(brokers.get(i).id(), answer);
-                            case Answer.Silence<T> _ ->
-                                silent.add(brokers.get(i).id());
-                            case Answer.Older<T> _ -> {}
-                        }
-                    }
-                    return new Answers<>(given, silent);
-                });
+        return Futures.all(answers).thenApply(all -> {
+            var given = new TreeMap<BrokerId, T>(Comparator.comparingInt(BrokerId::value));
+            var silent = new ArrayList<BrokerId>();
+            for (int i = 0; i < answers.size(); i++) {
+                switch (all.get(i)) {
+                    case Answer.Given<T>(var answer) -> given.put(brokers.get(i).id(), answer);
+                    case Answer.Silence<T> _ -> silent.add(brokers.get(i).id());
+                    case Answer.Older<T> _ -> {}
+                }
+            }
+            return new Answers<>(given, silent);
+        });
     }
 
     private sealed interface Answer<T> {

@@ -7,7 +7,6 @@ import io.weirlog.internal.v1.OfferRecordsRequest;
 import io.weirlog.internal.v1.OfferRecordsResponse;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.log.OffsetRange;
-import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ServerProblems;
@@ -186,12 +185,7 @@ public final class LocalOffers {
                             ReadRefusal.UnknownEpoch _,
                             ReadRefusal.OutOfRange _,
                             ReadRefusal.Truncated _ ->
-                        topics.notLeader(
-                                topics.image()
-                                        .topic(id.topicId())
-                                        .map(TopicImage::name)
-                                        .orElse(""),
-                                id);
+                        topics.notLeader(topics.image().topicName(id.topicId()), id);
                 });
     }
 }

@@ -7,7 +7,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
@@ -56,11 +55,6 @@ public final class QueueRetention implements MetadataListener {
             started = true;
             var _ = Scheduler.every(Duration.ofMillis(INTERVAL_MILLIS), timers, "queue-retention", this::round);
         }
-    }
-
-    @Override
-    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        onSnapshot(image);
     }
 
     private void round() {

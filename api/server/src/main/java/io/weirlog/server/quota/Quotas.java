@@ -7,7 +7,6 @@ import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.access.AccessImage;
 import io.weirlog.metadata.access.QuotaEntity;
 import io.weirlog.metadata.access.QuotaKey;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.Throttle;
@@ -57,11 +56,6 @@ public final class Quotas implements Throttle, MetadataListener, AutoCloseable {
 
     @Override
     public void onSnapshot(MetadataImage image) {
-        follow(image.access());
-    }
-
-    @Override
-    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
         follow(image.access());
     }
 

@@ -2,6 +2,7 @@ package io.weirlog.server.quota;
 
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.Timers;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.MemoryBudget;
 import io.weirlog.server.request.Throttle.Use;
@@ -237,9 +238,7 @@ final class TurnQueues {
     }
 
     private void grant(Waiter waiter) {
-        try {
-            waiting.executor().execute(() -> waiter.granted.complete(null));
-        } catch (RejectedExecutionException _) {
+        if (!Timers.tryExecute(waiting.executor(), () -> waiter.granted.complete(null))) {
             waiter.granted.cancel(false);
         }
     }

@@ -10,9 +10,7 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.TopicImage;
@@ -20,6 +18,7 @@ import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.directory.StoredLogs;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.NodeStartException;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.coordinator.CoordinatorTopic;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.group.OffsetsTopic;
@@ -32,7 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -180,7 +178,8 @@ public final class BrokerRecovery implements MetadataListener {
         if (Feature.HISTORY.isIn(feed.image().featureLevel())) {
             return true;
         }
-        var reply = client.propose(new MetadataCommand.FinalizeFeatureLevel(newId(), Feature.HISTORY.since()))
+        var reply = client.propose(
+                        new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), Feature.HISTORY.since()))
                 .join();
         if (reply instanceof MetadataReply.Rejected(var _, var message)) {
             LOG.error(
@@ -222,11 +221,6 @@ public final class BrokerRecovery implements MetadataListener {
             LOG.warn("a recovery is open: retention, compaction and balancing wait until an operator ends it (M6)");
         }
         followed = image;
-    }
-
-    @Override
-    public void onEvents(MetadataImage image, List<MetadataEvent> events) {
-        onSnapshot(image);
     }
 
     private void tick() {
@@ -277,14 +271,11 @@ public final class BrokerRecovery implements MetadataListener {
     }
 
     private void propose(HistoryRequest request) throws Refused {
-        if (client.propose(new MetadataCommand.AlterHistory(newId(), request)).join()
+        if (client.propose(new MetadataCommand.AlterHistory(Uuids.newRequestId(), request))
+                        .join()
                 instanceof MetadataReply.Rejected(var _, var message)) {
             throw new Refused(message);
         }
-    }
-
-    private static RequestId newId() {
-        return new RequestId(UUID.randomUUID());
     }
 
     private static final class Refused extends Exception {

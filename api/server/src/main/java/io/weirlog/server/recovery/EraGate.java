@@ -8,9 +8,8 @@ import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
-import java.util.UUID;
+import io.weirlog.server.Uuids;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -57,7 +56,7 @@ public final class EraGate implements Submitter {
     }
 
     private CompletableFuture<Boolean> begin() {
-        var command = new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), new HistoryRequest.BeginEra());
+        var command = new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.BeginEra());
         return quorum.submit(CommandCodec.encode(command))
                 .thenApply(outcome -> outcome instanceof Submission.Answered(MetadataReply.Done _))
                 .exceptionally(_ -> false)

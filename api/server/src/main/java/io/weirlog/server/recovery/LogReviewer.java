@@ -7,15 +7,14 @@ import io.weirlog.metadata.Submission;
 import io.weirlog.metadata.codec.CommandCodec;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.controller.LogReview;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.Timers;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.status.LogProbes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -87,8 +86,7 @@ public final class LogReviewer implements AutoCloseable {
                         "two histories have written {}-{}: it has no leader until an operator chooses a log (M6)",
                         image.topic(id.topicId()).orElseThrow().name(),
                         id.partition()));
-        var command =
-                new MetadataCommand.AlterHistory(new RequestId(UUID.randomUUID()), new HistoryRequest.Settle(verdicts));
+        var command = new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.Settle(verdicts));
         var outcome = quorum.submit(CommandCodec.encode(command))
                 .completeOnTimeout(new Submission.Unknown("no answer"), ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();

@@ -1,7 +1,9 @@
 package io.weirlog.server.relay;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Timers;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.Problem;
 import java.util.ArrayList;
@@ -12,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,8 +92,7 @@ public final class LeaderQuery<Q, A> {
             }
             List<CompletableFuture<Void>> rounds = new ArrayList<>();
             byBroker.forEach((broker, indexes) -> rounds.add(put(broker, indexes)));
-            var _ = CompletableFuture.allOf(rounds.toArray(CompletableFuture<?>[]::new))
-                    .thenRunAsync(() -> goOn(open), executor);
+            var _ = Futures.all(rounds).thenRunAsync(() -> goOn(open), executor);
         }
 
         private CompletableFuture<Void> put(Optional<BrokerId> broker, List<Integer> indexes) {
@@ -138,13 +138,8 @@ public final class LeaderQuery<Q, A> {
                 result.complete(all().stream().map(this::answer).toList());
                 return;
             }
-            try {
-                var _ = relay.timers()
-                        .schedule(
-                                () -> executor.execute(() -> attempt(again)),
-                                Routes.BACKOFF_MILLIS,
-                                TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException e) {
+            if (!Timers.trySchedule(
+                    relay.timers(), Routes.BACKOFF_MILLIS, () -> executor.execute(() -> attempt(again)))) {
                 // The node is stopping.
                 result.complete(all().stream().map(this::answer).toList());
             }

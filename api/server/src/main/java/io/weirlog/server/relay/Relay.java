@@ -23,20 +23,15 @@ import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Forwards client requests that only another broker can answer.
 ///
 /// Forwarded calls go to the internal port. Its services have no relay, so no request is forwarded twice. The relay has
 /// its own connections, so that records cannot delay heartbeats. Thread-safe.
 public final class Relay implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
-
     private final NodeIdentity identity;
     private final Function<BrokerId, Optional<Endpoint>> addresses;
     private final NodeConnections connections;
@@ -92,11 +87,7 @@ public final class Relay implements AutoCloseable {
 
     /// Runs a short task on the timer thread. The task is dropped if the node is stopping.
     public void execute(Runnable task) {
-        try {
-            timers.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("not done: the node is stopping", e);
-        }
+        Timers.tryExecute(timers, task);
     }
 
     /// Creates a call to the broker; empty if its address is unknown or this node is stopping. Responses arrive on

@@ -15,6 +15,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.weirlog.replication.execution.CallerRunsExecutor;
+import io.weirlog.server.Timers;
 import io.weirlog.tls.TlsFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -209,11 +210,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
             task.run();
             return;
         }
-        try {
-            open.eventLoop().execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the connection is closed with all others", e);
-        }
+        Timers.tryExecute(open.eventLoop(), task);
     }
 
     // The following methods run on the connection's thread.

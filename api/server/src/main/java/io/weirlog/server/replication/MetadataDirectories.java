@@ -6,10 +6,10 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.replication.directory.DirectoryReports;
+import io.weirlog.server.Uuids;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,7 +51,7 @@ public record MetadataDirectories(
                 .limit(MetadataLimits.DIRECTORY_CHANGES_PER_COMMAND_MAX)
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, change -> change.getValue().map(directoryIds::get)));
-        return metadata.propose(new MetadataCommand.AssignDirectories(
-                new RequestId(UUID.randomUUID()), self, epoch, version, directories));
+        return metadata.propose(
+                new MetadataCommand.AssignDirectories(Uuids.newRequestId(), self, epoch, version, directories));
     }
 }

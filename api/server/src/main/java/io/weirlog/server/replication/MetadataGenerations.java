@@ -5,9 +5,9 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.replication.directory.DirectoryGenerations;
+import io.weirlog.server.Uuids;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -45,8 +45,8 @@ public record MetadataGenerations(
 
     @Override
     public CompletableFuture<?> record(Path directory, long generation) {
-        return metadata.propose(new MetadataCommand.RecordGeneration(
-                new RequestId(UUID.randomUUID()), self, epoch, idOf(directory), generation));
+        return metadata.propose(
+                new MetadataCommand.RecordGeneration(Uuids.newRequestId(), self, epoch, idOf(directory), generation));
     }
 
     private UUID idOf(Path directory) {

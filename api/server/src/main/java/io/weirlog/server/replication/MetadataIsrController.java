@@ -13,11 +13,10 @@ import io.weirlog.metadata.command.IsrChange;
 import io.weirlog.metadata.command.IsrResult;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.replication.partition.IsrController;
+import io.weirlog.server.Uuids;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +63,7 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
             return CompletableFuture.completedFuture(all(changes, new Result.Refused(false)));
         }
         var command = new MetadataCommand.AlterIsr(
-                new RequestId(UUID.randomUUID()),
+                Uuids.newRequestId(),
                 self,
                 epoch.get(),
                 changes.stream().map(MetadataIsrController::change).toList());
@@ -76,7 +75,7 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
     public CompletableFuture<Boolean> advanceStart(
             TopicPartition partition, LeaderEpoch leaderEpoch, Offset start, Optional<LeaderEpoch> epochBefore) {
         var request = new ArchiveRequest.AdvanceStart(partition, leaderEpoch, start, epochBefore);
-        return metadata.propose(new MetadataCommand.AlterArchive(new RequestId(UUID.randomUUID()), request))
+        return metadata.propose(new MetadataCommand.AlterArchive(Uuids.newRequestId(), request))
                 .handle((reply, _) -> reply instanceof MetadataReply.Done);
     }
 

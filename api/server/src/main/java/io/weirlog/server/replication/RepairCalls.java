@@ -1,7 +1,6 @@
 package io.weirlog.server.replication;
 
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.BrokerServiceGrpc;
@@ -11,6 +10,7 @@ import io.weirlog.log.RepairRequest;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.tls.NodeTls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,41 +32,25 @@ public final class RepairCalls implements AutoCloseable {
         this.messageBytesMax = messageBytesMax + BYTES_BEFORE_LAST_BATCH;
     }
 
-    /// Always completes normally, on a thread of the network.
+    /// Always completes normally. Callbacks may run on a thread of the network.
     public CompletableFuture<RepairAnswer> fetch(
             BrokerId replica, Endpoint address, TopicPartition id, RepairRequest request) {
-        var answer = new CompletableFuture<RepairAnswer>();
+        var message = RepairMessages.message(id, request)
+                .setCaller(identity.callerTo(replica))
+                .build();
         try {
             connections.retryNow(address);
-            BrokerServiceGrpc.newStub(connections.channel(address))
+            var stub = BrokerServiceGrpc.newStub(connections.channel(address))
                     .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                    .withMaxInboundMessageSize(messageBytesMax)
-                    .readForRepair(
-                            RepairMessages.message(id, request)
-                                    .setCaller(identity.callerTo(replica))
-                                    .build(),
-                            new Answer(answer));
+                    .withMaxInboundMessageSize(messageBytesMax);
+            return ServiceBuilder.<ReadForRepairResponse>responseOf(answer -> stub.readForRepair(message, answer))
+                    .thenApply(RepairMessages::read)
+                    .exceptionally(failure -> {
+                        var isOlder = Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
+                        return isOlder ? new RepairAnswer.Declined() : new RepairAnswer.Unavailable();
+                    });
         } catch (IllegalStateException e) {
-            answer.complete(new RepairAnswer.Unavailable()); // The node is stopping.
-        }
-        return answer;
-    }
-
-    private record Answer(CompletableFuture<RepairAnswer> answer) implements StreamObserver<ReadForRepairResponse> {
-        @Override
-        public void onNext(ReadForRepairResponse response) {
-            answer.complete(RepairMessages.read(response));
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            var isOlder = Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
-            answer.complete(isOlder ? new RepairAnswer.Declined() : new RepairAnswer.Unavailable());
-        }
-
-        @Override
-        public void onCompleted() {
-            answer.complete(new RepairAnswer.Unavailable());
+            return CompletableFuture.completedFuture(new RepairAnswer.Unavailable()); // The node is stopping.
         }
     }
 

@@ -1,7 +1,6 @@
 package io.weirlog.server.request;
 
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,10 +67,7 @@ public final class AddressShares {
     }
 
     private static Optional<InetAddress> address(Optional<ClientIdentity> client) {
-        return client.flatMap(ClientIdentity::address)
-                .filter(InetSocketAddress.class::isInstance)
-                .map(socket -> ((InetSocketAddress) socket).getAddress())
-                .map(AddressBlock::of);
+        return client.flatMap(ClientIdentity::ip).map(AddressBlock::of);
     }
 
     /// Returns the number of address blocks that hold a part of the resource.

@@ -2,6 +2,7 @@ package io.weirlog.server.request;
 
 import io.weirlog.common.SafeText;
 import io.weirlog.metadata.access.SecretBytes;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
@@ -140,9 +141,12 @@ public record ClientIdentity(Principal principal, String clientId, Optional<Sock
     /// know by themselves whether they use TLS.
     public boolean isPrivate() {
         return listener.equals(HTTPS)
-                || (address.orElse(null) instanceof InetSocketAddress socket
-                        && !socket.isUnresolved()
-                        && socket.getAddress().isLoopbackAddress());
+                || ip().filter(InetAddress::isLoopbackAddress).isPresent();
+    }
+
+    /// Returns empty for a caller within the process.
+    public Optional<InetAddress> ip() {
+        return address.map(known -> known instanceof InetSocketAddress socket ? socket.getAddress() : null);
     }
 
     /// "host:port" of the client's connection, for logs.

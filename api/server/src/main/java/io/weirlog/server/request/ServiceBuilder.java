@@ -119,7 +119,9 @@ public final class ServiceBuilder {
 
             @Override
             public void onCompleted() {
-                // gRPC fails a unary call that ends without a response.
+                if (!response.isDone()) {
+                    response.completeExceptionally(new IllegalStateException("it ended without an answer"));
+                }
             }
         });
         return response;

@@ -126,7 +126,7 @@ final class Adoption {
     }
 
     private static MetadataCommand adoptionOf(String name) {
-        return new MetadataCommand.AlterArchive(ClusterCalls.requestId(), new ArchiveRequest.Adopt(name));
+        return new MetadataCommand.AlterArchive(Uuids.newRequestId(), new ArchiveRequest.Adopt(name));
     }
 
     private void examine(MetadataImage image, List<CheckpointKey> keys) throws IOException {

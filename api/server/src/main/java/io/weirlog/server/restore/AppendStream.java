@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ErrorReason;
@@ -65,7 +66,7 @@ final class AppendStream implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         throw new ProblemException(
-                RestoreProblems.transientFailure(ErrorReason.ERROR_REASON_TIMED_OUT, "an append got no answer"));
+                ServerProblems.unavailable(ErrorReason.ERROR_REASON_TIMED_OUT, "an append got no answer"));
     }
 
     @Override

@@ -10,10 +10,13 @@ import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.RestoreStep;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ListOffsetsRequest;
+import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
@@ -22,7 +25,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -61,12 +63,8 @@ final class ClusterCalls {
                 .toList();
     }
 
-    static RequestId requestId() {
-        return new RequestId(UUID.randomUUID());
-    }
-
     static MetadataCommand recording(RestoreStep step, Optional<AccessRequest> change) {
-        return new MetadataCommand.AlterArchive(requestId(), new ArchiveRequest.RecordRestore(step, change));
+        return new MetadataCommand.AlterArchive(Uuids.newRequestId(), new ArchiveRequest.RecordRestore(step, change));
     }
 
     Channel services() {
@@ -133,6 +131,15 @@ final class ClusterCalls {
             }
             throw e;
         }
+    }
+
+    /// Looks up the offset of the request's only partition.
+    ListedOffset offset(ListOffsetsRequest.Builder request) {
+        return call(
+                        ConsumerServiceGrpc.getListOffsetsMethod(),
+                        request.build(),
+                        response -> Stream.of(response.getOffsets(0).getProblem()))
+                .getOffsets(0);
     }
 
     void propose(MetadataCommand command) {

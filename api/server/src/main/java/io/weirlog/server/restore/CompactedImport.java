@@ -14,14 +14,13 @@ import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AdminServiceGrpc;
-import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DeleteRecordsRequest;
 import io.weirlog.v1.ListOffsetsRequest;
-import io.weirlog.v1.StartPosition;
 import io.weirlog.wire.ImportWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,18 +81,8 @@ final class CompactedImport {
 
     private long logEnd() {
         var request = ListOffsetsRequest.newBuilder();
-        request.addPartitionsBuilder()
-                .setTopic(topic.name())
-                .setTopicId(Uuids.bytes(topic.id()))
-                .setPartition(partition)
-                .getPositionBuilder()
-                .setLatest(StartPosition.Latest.getDefaultInstance());
-        return calls.call(
-                        ConsumerServiceGrpc.getListOffsetsMethod(),
-                        request.build(),
-                        response -> Stream.of(response.getOffsets(0).getProblem()))
-                .getOffsets(0)
-                .getOffset();
+        request.addPartitions(Positions.query(topic.name(), Uuids.bytes(topic.id()), partition, Positions.LATEST));
+        return calls.offset(request).getOffset();
     }
 
     private long copy(

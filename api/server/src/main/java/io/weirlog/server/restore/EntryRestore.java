@@ -5,6 +5,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.ClusterRestore;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AlterSettingsRequest;
 import io.weirlog.v1.SettingsServiceGrpc;
@@ -69,7 +70,7 @@ record EntryRestore(ClusterCalls calls, RestoreSource source, MetadataImage clus
         calls.propose(
                 isRecorded()
                         ? ClusterCalls.recording(step(change.fingerprints(), false), Optional.of(change.request()))
-                        : new MetadataCommand.AlterAccess(ClusterCalls.requestId(), change.request()));
+                        : new MetadataCommand.AlterAccess(Uuids.newRequestId(), change.request()));
     }
 
     private void record(RestoreStep step) {

@@ -17,7 +17,9 @@ import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.archive.StoredHeads;
 import io.weirlog.server.partition.RestoredTopics;
@@ -183,7 +185,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                     + " has no leader whose log could be compared: see `weirlog explain topic " + found.topic() + "`");
         }
 
-        long start = offset(found, StartPosition.newBuilder().setEarliest(StartPosition.Earliest.getDefaultInstance()));
+        long start = offset(found, Positions.EARLIEST);
         long last = commonEnd(found) - 1;
         try {
             if (!extendsArchive(found)) {
@@ -200,7 +202,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
 
     /// Returns the end of the offsets that both the log and the head have reached.
     long commonEnd(Found found) {
-        long end = offset(found, StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()));
+        long end = offset(found, Positions.LATEST);
         return Math.min(end, found.head().end().value());
     }
 
@@ -232,19 +234,11 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                         .equals(source.read(earlier.manifestKey().get()).objectAt(last, source));
     }
 
-    private long offset(Found found, StartPosition.Builder position) {
+    private long offset(Found found, StartPosition position) {
         var request = ListOffsetsRequest.newBuilder().setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
-        request.addPartitionsBuilder()
-                .setTopic(found.topic())
-                .setTopicId(Uuids.bytes(found.id().topicId()))
-                .setPartition(found.id().partition())
-                .setPosition(position);
-        return calls.call(
-                        ConsumerServiceGrpc.getListOffsetsMethod(),
-                        request.build(),
-                        response -> Stream.of(response.getOffsets(0).getProblem()))
-                .getOffsets(0)
-                .getOffset();
+        request.addPartitions(Positions.query(
+                found.topic(), Uuids.bytes(found.id().topicId()), found.id().partition(), position));
+        return calls.offset(request).getOffset();
     }
 
     /// Returns empty if the log begins later, because the other history has deleted the local copy.
@@ -268,7 +262,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                 .getPartitions(0);
         var batch = batchAt(fetched.getBatches().asReadOnlyByteBuffer(), offset);
         if (batch.isEmpty() && !isBeforeLog(fetched.getProblem())) {
-            throw new ProblemException(RestoreProblems.transientFailure(
+            throw new ProblemException(ServerProblems.unavailable(
                     ErrorReason.ERROR_REASON_STORAGE_FAILED,
                     "the leader of topic " + found.topic() + " sent no batch"));
         }

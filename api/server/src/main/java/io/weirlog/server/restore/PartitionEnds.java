@@ -7,6 +7,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.server.Positions;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.storage.v1.CheckpointEnd;
@@ -14,7 +15,6 @@ import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
-import io.weirlog.v1.StartPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +43,8 @@ final class PartitionEnds {
                 continue;
             }
             for (var partition : topic.partitions()) {
-                var query = ListOffsetsPartition.newBuilder()
-                        .setTopic(topic.name())
-                        .setTopicId(Uuids.bytes(topic.id()))
-                        .setPartition(partition.partition())
-                        .setPosition(StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()))
-                        .build();
+                var query =
+                        Positions.query(topic.name(), Uuids.bytes(topic.id()), partition.partition(), Positions.LATEST);
                 partition
                         .leader()
                         .ifPresentOrElse(

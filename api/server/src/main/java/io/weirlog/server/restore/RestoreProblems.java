@@ -30,12 +30,13 @@ final class RestoreProblems {
             case ProblemException e -> e.problem();
             case StatusRuntimeException e -> Problems.fromThrowable(e);
             case MetadataUnavailableException e ->
-                transientFailure(
+                ServerProblems.unavailable(
                         ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
                         "the controllers did not answer: " + e.getMessage());
             case StoreException e
             when e.kind() == StoreException.Kind.RETRIABLE ->
-                transientFailure(ErrorReason.ERROR_REASON_STORAGE_FAILED, "the store failed: " + e.getMessage());
+                ServerProblems.unavailable(
+                        ErrorReason.ERROR_REASON_STORAGE_FAILED, "the store failed: " + e.getMessage());
             case StoreException e
             when e.kind() == StoreException.Kind.REFUSED ->
                 refused("the store failed: " + e.getMessage()).problem();
@@ -45,10 +46,6 @@ final class RestoreProblems {
                 yield ServerProblems.internal("the request failed: see the broker's log");
             }
         };
-    }
-
-    static Problem transientFailure(ErrorReason reason, String message) {
-        return ServerProblems.retryable(Problems.problem(Status.Code.UNAVAILABLE, reason, message));
     }
 
     static boolean isTransient(Problem problem) {

@@ -4,6 +4,7 @@ import io.grpc.Deadline;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.server.Uuids;
 import io.weirlog.v1.RestoreProgress;
 import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.RestoreResponse;
@@ -171,8 +172,8 @@ final class RestoreRun {
             plan.pending().stream()
                     .filter(topic -> topic.plan().existing().isEmpty())
                     .forEach(topic -> topic.attempt(() -> {
-                        calls.propose(new MetadataCommand.DeleteTopic(
-                                ClusterCalls.requestId(), new TopicRef.ById(topic.id())));
+                        calls.propose(
+                                new MetadataCommand.DeleteTopic(Uuids.newRequestId(), new TopicRef.ById(topic.id())));
                         topic.fail("its checkpoint has just expired: choose a later time");
                     }));
         }

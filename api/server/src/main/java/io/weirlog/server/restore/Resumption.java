@@ -8,19 +8,19 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.Positions;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.BrokerArchiveStatus;
 import io.weirlog.v1.ClusterServiceGrpc;
-import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.DescribeArchiveRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
-import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.ResumeArchiveRequest;
 import io.weirlog.v1.ResumeArchiveResponse;
-import io.weirlog.v1.StartPosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -129,15 +129,12 @@ final class Resumption {
             var request = ListOffsetsRequest.newBuilder()
                     .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED)
                     .addPartitions(query.setEndOfLeaderEpoch(epoch).build());
-            var logEnd = offset(request);
-            var committed = offset(request.setPartitions(
-                    0,
-                    query.setPosition(
-                            StartPosition.newBuilder().setLatest(StartPosition.Latest.getDefaultInstance()))));
+            var logEnd = calls.offset(request);
+            var committed = calls.offset(request.setPartitions(0, query.setPosition(Positions.LATEST)));
             if (logEnd.getLeaderEpoch() != epoch
                     || committed.getOffset()
                             < Math.min(logEnd.getOffset(), found.head().end().value())) {
-                throw new ProblemException(RestoreProblems.transientFailure(
+                throw new ProblemException(ServerProblems.unavailable(
                         ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
                         "topic " + found.topic() + " has records that are not yet committed"));
             }
@@ -145,22 +142,14 @@ final class Resumption {
         });
     }
 
-    private ListedOffset offset(ListOffsetsRequest.Builder request) {
-        return calls.call(
-                        ConsumerServiceGrpc.getListOffsetsMethod(),
-                        request.build(),
-                        response -> Stream.of(response.getOffsets(0).getProblem()))
-                .getOffsets(0);
-    }
-
     /// Opens a recovery, because the current metadata would reuse the producer ids and epochs of the newer records, and
     /// may not know their retention settings.
     private void openRecovery(long seenIndex) {
         calls.propose(new MetadataCommand.AlterHistory(
-                ClusterCalls.requestId(), HistoryRequest.Open.forNewerHeads(seenIndex, System.currentTimeMillis())));
+                Uuids.newRequestId(), HistoryRequest.Open.forNewerHeads(seenIndex, System.currentTimeMillis())));
     }
 
     private void propose(ArchiveRequest request) {
-        calls.propose(new MetadataCommand.AlterArchive(ClusterCalls.requestId(), request));
+        calls.propose(new MetadataCommand.AlterArchive(Uuids.newRequestId(), request));
     }
 }

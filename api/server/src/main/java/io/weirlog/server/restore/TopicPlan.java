@@ -15,6 +15,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import java.time.Instant;
 import java.util.List;
@@ -165,7 +166,7 @@ record TopicPlan(
     Optional<MetadataCommand> preparation() {
         var overrides = from.request().getConfigsMap();
         if (existing.isEmpty()) {
-            return Optional.of(new MetadataCommand.AlterArchive(ClusterCalls.requestId(), creation()));
+            return Optional.of(new MetadataCommand.AlterArchive(Uuids.newRequestId(), creation()));
         }
         return overrides.isEmpty() ? Optional.empty() : Optional.of(alteration(overrides, Set.of()));
     }
@@ -209,6 +210,6 @@ record TopicPlan(
     }
 
     private MetadataCommand alteration(Map<String, String> set, Set<String> removed) {
-        return new MetadataCommand.AlterTopicConfigs(ClusterCalls.requestId(), new TopicRef.ById(id), set, removed);
+        return new MetadataCommand.AlterTopicConfigs(Uuids.newRequestId(), new TopicRef.ById(id), set, removed);
     }
 }

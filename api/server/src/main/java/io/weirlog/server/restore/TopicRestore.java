@@ -9,6 +9,8 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.ErrorReason;
@@ -215,11 +217,11 @@ final class TopicRestore {
                 new ArchiveKey(head.version(), ThreadLocalRandom.current().nextLong(), kind).in(folder)));
         var epoch = created().partitions().get(partition).leaderEpoch();
         calls.propose(new MetadataCommand.AlterArchive(
-                ClusterCalls.requestId(),
+                Uuids.newRequestId(),
                 new ArchiveRequest.Commit(
                         List.of(new ArchiveRequest.HeadChange(new TopicPartition(id(), partition), epoch, written)))));
         if (!head(created().archive().heads(), partition).manifestKey().equals(written.manifestKey())) {
-            throw new ProblemException(RestoreProblems.transientFailure(
+            throw new ProblemException(ServerProblems.unavailable(
                     ErrorReason.ERROR_REASON_NOT_LEADER,
                     "the leader or the archive of partition " + partition + " keeps changing"));
         }

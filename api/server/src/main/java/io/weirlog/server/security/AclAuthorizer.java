@@ -223,8 +223,6 @@ public final class AclAuthorizer implements Authorizer {
     }
 
     private static InetAddress host(ClientIdentity client) {
-        return client.address().orElse(null) instanceof InetSocketAddress socket && !socket.isUnresolved()
-                ? socket.getAddress()
-                : NOWHERE;
+        return client.ip().orElse(NOWHERE);
     }
 }

@@ -3,7 +3,6 @@ package io.weirlog.server.security;
 import io.weirlog.server.request.AddressBlock;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,9 +64,7 @@ final class AuditShares {
         if (client.principal() instanceof Principal.User) {
             return new Owner(client.principalName(), 0, 1);
         }
-        int hash = client.address().orElse(null) instanceof InetSocketAddress socket && !socket.isUnresolved()
-                ? AddressBlock.of(socket.getAddress()).hashCode()
-                : 0;
+        int hash = client.ip().map(ip -> AddressBlock.of(ip).hashCode()).orElse(0);
         return new Owner(ClientIdentity.ANONYMOUS, Math.floorMod(hash, ANONYMOUS_PARTS), ANONYMOUS_PARTS);
     }
 }

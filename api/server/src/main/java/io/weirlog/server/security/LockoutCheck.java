@@ -8,13 +8,9 @@ import io.weirlog.metadata.access.ResourcePattern;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.request.ClientIdentity;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.Optional;
-import java.util.UUID;
 
 /// Finds changes of access rules and roles that their author could not undo.
 public final class LockoutCheck {
@@ -26,7 +22,7 @@ public final class LockoutCheck {
         return switch (author.principal()) {
             case ClientIdentity.Principal.Anonymous() -> false;
             case ClientIdentity.Principal.Certificate _, ClientIdentity.Principal.User _ -> {
-                var command = new MetadataCommand.AlterAccess(new RequestId(UUID.randomUUID()), change);
+                var command = new MetadataCommand.AlterAccess(Uuids.newRequestId(), change);
                 var after = MetadataMachine.apply(image.state(), image.index() + 1, command)
                         .state()
                         .access();
@@ -40,17 +36,11 @@ public final class LockoutCheck {
                         .explain(
                                 author.principalName(),
                                 author.claimedRoles(),
-                                address(author),
+                                author.ip(),
                                 Operation.ALTER,
                                 ResourceType.CLUSTER,
                                 ResourcePattern.CLUSTER_NAME)
                         .decision()
                 instanceof AccessDecision.Allowed;
-    }
-
-    private static Optional<InetAddress> address(ClientIdentity author) {
-        return author.address()
-                .filter(InetSocketAddress.class::isInstance)
-                .map(address -> ((InetSocketAddress) address).getAddress());
     }
 }

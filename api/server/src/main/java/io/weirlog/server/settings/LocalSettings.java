@@ -5,13 +5,12 @@ import io.weirlog.internal.v1.CheckSettingsResponse;
 import io.weirlog.internal.v1.DescribeNodeSettingsResponse;
 import io.weirlog.internal.v1.NodeSettingsServiceGrpc;
 import io.weirlog.metadata.MetadataImage;
-import io.weirlog.metadata.command.RequestId;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.AlterSettingsRequest;
 import io.weirlog.v1.DescribeSettingsResponse;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -52,7 +51,7 @@ public final class LocalSettings {
 
     CheckSettingsResponse check(AlterSettingsRequest request) {
         var state = image.get().state();
-        var change = SettingMessages.command(new RequestId(UUID.randomUUID()), request, System.currentTimeMillis());
+        var change = SettingMessages.command(Uuids.newRequestId(), request, System.currentTimeMillis());
         return CheckSettingsResponse.newBuilder()
                 .addAllProblems(SettingChecks.ofBroker(
                         config.started(),

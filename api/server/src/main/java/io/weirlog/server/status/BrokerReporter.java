@@ -92,11 +92,7 @@ public final class BrokerReporter {
     }
 
     static Optional<PartitionLog> log(PartitionView view) {
-        return switch (view) {
-            case PartitionView.Leading leading -> Optional.of(leading.log());
-            case PartitionView.Following following -> Optional.of(following.log());
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> Optional.empty();
-        };
+        return view instanceof PartitionView.Open open ? Optional.of(open.log()) : Optional.empty();
     }
 
     LogEnd end(PartitionLog log) {

@@ -98,14 +98,11 @@ public final class LocalQuotaUse {
     }
 
     private long sizeBytes(TopicPartition id) {
+        // The metadata may name this broker as leader while its replica is still following.
         return partitions
                 .view(id)
-                .map(view -> switch (view) {
-                    case PartitionView.Leading leading -> leading.log().sizeBytes();
-                    // The metadata may name this broker as leader while its replica is still following.
-                    case PartitionView.Following following -> following.log().sizeBytes();
-                    case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> 0L;
-                })
+                .map(view ->
+                        view instanceof PartitionView.Open open ? open.log().sizeBytes() : 0L)
                 .orElse(0L);
     }
 

@@ -9,7 +9,6 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.access.CapacityKey;
 import io.weirlog.metadata.access.CapacityQuotas;
-import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.metrics.DynamicGauge;
 import io.weirlog.server.partition.StorageQuotas;
@@ -75,15 +74,6 @@ public final class TopicQuotaMonitor implements MetadataListener, AutoCloseable 
 
     @Override
     public void onSnapshot(MetadataImage newImage) {
-        follow(newImage);
-    }
-
-    @Override
-    public void onEvents(MetadataImage newImage, List<MetadataEvent> events) {
-        follow(newImage);
-    }
-
-    private void follow(MetadataImage newImage) {
         if (!newImage.access().capacity().equals(followed)) {
             followed = newImage.access().capacity();
             quotasChanged();

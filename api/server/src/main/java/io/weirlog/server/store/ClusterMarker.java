@@ -6,8 +6,8 @@ import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.server.Uuids;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -107,8 +107,8 @@ public final class ClusterMarker {
     private void claim() throws IOException {
         candidateMayExist = true;
         put(store, candidate, clusterId);
-        var _ = metadata.propose(new MetadataCommand.AlterArchive(
-                        new RequestId(UUID.randomUUID()), new ArchiveRequest.Claim(candidate)))
+        var _ = metadata.propose(
+                        new MetadataCommand.AlterArchive(Uuids.newRequestId(), new ArchiveRequest.Claim(candidate)))
                 .join();
     }
 

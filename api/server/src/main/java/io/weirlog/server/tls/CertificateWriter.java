@@ -1,11 +1,11 @@
 package io.weirlog.server.tls;
 
+import com.google.common.hash.Hashing;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -168,10 +168,6 @@ final class CertificateWriter {
 
     /// Derives a key identifier. RFC 5280, section 4.2.1.2, allows any method that always gives a key the same one.
     private static byte[] keyId(PublicKey key) {
-        try {
-            return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), 20);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the Java runtime lacks SHA-256", e);
-        }
+        return Arrays.copyOf(Hashing.sha256().hashBytes(key.getEncoded()).asBytes(), 20);
     }
 }

@@ -1,7 +1,6 @@
 package io.weirlog.server.topic;
 
 import io.grpc.Context;
-import io.grpc.Status;
 import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
@@ -17,7 +16,6 @@ import io.weirlog.server.status.ArchiveReporter;
 import io.weirlog.server.status.ReplicaDownloads;
 import io.weirlog.server.status.UploadFlushes;
 import io.weirlog.v1.ErrorReason;
-import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -127,12 +125,11 @@ public record ArchiveWaits(
     }
 
     private static void refuse(String obstacle) {
-        throw new ProblemException(ServerProblems.retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        throw new ProblemException(ServerProblems.unavailable(
                 ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
                 "the archive stays on for now: " + obstacle
                         + ". `weirlog archive status` shows the progress. Repeat the request later, or add"
-                        + " local.retention.bytes=0 to it to give these records up")));
+                        + " local.retention.bytes=0 to it to give these records up"));
     }
 
     /// Returns how long to wait for the archive, leaving most of the call's deadline for the change itself.

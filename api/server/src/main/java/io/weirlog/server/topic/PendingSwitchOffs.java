@@ -7,19 +7,18 @@ import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.MetadataReply;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.Timers;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.status.ReplicaDownloads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -76,13 +75,9 @@ public final class PendingSwitchOffs implements MetadataListener {
     }
 
     private void schedule() {
-        try {
-            if (isScheduled.compareAndSet(false, true)) {
-                var check = Scheduler.step("archive-switch-off", this::checkAll, this::scheduleNext);
-                var _ = timers.schedule(() -> executor.execute(check), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the broker stops", e);
+        if (isScheduled.compareAndSet(false, true)) {
+            var check = Scheduler.step("archive-switch-off", this::checkAll, this::scheduleNext);
+            Timers.trySchedule(timers, PAUSE_MILLIS, () -> executor.execute(check));
         }
     }
 
@@ -127,7 +122,7 @@ public final class PendingSwitchOffs implements MetadataListener {
 
     /// Proposes the end of the archive. If the proposal fails, the next check repeats it.
     private void complete(TopicImage checked, Duration time) {
-        boolean isDone = metadata.propose(SwitchOffRules.completion(new RequestId(UUID.randomUUID()), checked))
+        boolean isDone = metadata.propose(SwitchOffRules.completion(Uuids.newRequestId(), checked))
                 .handle((reply, _) -> reply instanceof MetadataReply.Done)
                 .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -6,6 +6,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.record.TransactionMarker;
+import io.weirlog.server.Timers;
 import io.weirlog.server.coordinator.Answer;
 import io.weirlog.server.relay.Relay;
 import java.util.ArrayList;
@@ -17,9 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,11 +57,7 @@ public final class MarkerWriter {
 
     /// Runs the task after a while, unless the node stops.
     private void after(long millis, Runnable task) {
-        try {
-            var _ = timers.schedule(() -> executor.execute(task), millis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the node stops", e);
-        }
+        Timers.trySchedule(timers, millis, () -> executor.execute(task));
     }
 
     /// Writes the markers of one coordinator instance.

@@ -114,19 +114,17 @@ public final class TransactionProblems {
     }
 
     public static Problem unasked(String why) {
-        return ServerProblems.retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return ServerProblems.unavailable(
                 ErrorReason.ERROR_REASON_TRANSACTION_UNCONFIRMED,
                 "nothing was aborted: a coordinator that may still have the transaction cannot be asked (" + why
-                        + "): see 'weirlog explain topic __transactions'"));
+                        + "): see 'weirlog explain topic __transactions'");
     }
 
     public static Problem markerUnconfirmed(String topic, int partition) {
-        return ServerProblems.retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return ServerProblems.unavailable(
                 ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
                 "partition %d of topic '%s' has not confirmed the abort: see 'weirlog explain partition', and try again"
-                        .formatted(partition, topic)));
+                        .formatted(partition, topic));
     }
 
     public static Problem tooFewInSync(String topic, int partition, int inSync, int needed) {

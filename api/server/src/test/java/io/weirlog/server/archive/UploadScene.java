@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -189,7 +190,7 @@ final class UploadScene implements ReplicationClock {
     }
 
     long sweep(MetadataImage floor) throws IOException {
-        return new ArchiveSweeper(store, this::propose, this::image).sweep(floor);
+        return new ArchiveSweeper(store, this::propose, this::image).sweep(floor, Set.of());
     }
 
     /// Appends one batch for each `key=value`, or `key` alone for a tombstone.

@@ -113,8 +113,7 @@ public final class LoneBroker implements AutoCloseable {
 
     /// Begins coordinators of that kind, which follow the metadata and end with this broker.
     public <Q, R> Coordinators<Q, R> coordinate(CoordinatorKind<Q, R> kind) {
-        var all = new Coordinators<>(
-                SELF, kind, new Coordinators.Dependencies(faults, ReplicationClock.SYSTEM, executor, timers, 1 << 20));
+        var all = new Coordinators<>(SELF, kind, new Coordinators.Dependencies(faults, executor, timers));
         coordinators.add(all);
         all.onSnapshot(feed.image());
         return all;

@@ -28,6 +28,7 @@ import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.History;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.store.ClusterMarker;
 import io.weirlog.server.store.GuardedStore;
 import io.weirlog.server.store.OwnerNotes;
@@ -59,7 +60,7 @@ class FolderOwnershipTest {
         elect();
         for (int id = 1; id <= 2; id++) {
             apply(new MetadataCommand.RegisterBroker(
-                    ClusterCalls.requestId(),
+                    Uuids.newRequestId(),
                     new BrokerId(id),
                     UUID.randomUUID(),
                     Optional.empty(),
@@ -113,7 +114,7 @@ class FolderOwnershipTest {
         begin(3);
         var id = new TopicPartition(new TopicId(UUID.randomUUID()), 0);
         apply(new MetadataCommand.CreateTopic(
-                ClusterCalls.requestId(), new NewTopic("t", id.topicId(), 1, 1, RestoreScene.TIERED)));
+                Uuids.newRequestId(), new NewTopic("t", id.topicId(), 1, 1, RestoreScene.TIERED)));
         commit(id, 100);
         var copy = state;
         checkpoint("own");
@@ -221,7 +222,7 @@ class FolderOwnershipTest {
         state = state.evolve(new MetadataEvent.FeatureLevelFinalized(4));
         elect();
         broker(2, 1).ownership().check();
-        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.Open(Optional.empty(), 0)));
+        apply(new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.Open(Optional.empty(), 0)));
         var running = broker(1, 1).ownership();
         for (int i = 0; i <= History.ERAS_MAX; i++) {
             elect();
@@ -280,7 +281,7 @@ class FolderOwnershipTest {
         apply(new ArchiveRequest.Move("own", "new"));
         keys.subList(0, 2).forEach(key -> assertThrows(StoreException.class, () -> guarded.delete(key)));
         guarded.delete(keys.getLast());
-        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.Open(Optional.empty(), 0)));
+        apply(new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.Open(Optional.empty(), 0)));
         assertThrows(StoreException.class, () -> guarded.delete(keys.getLast()));
     }
 
@@ -289,15 +290,15 @@ class FolderOwnershipTest {
         begin(4);
         var id = new TopicPartition(new TopicId(UUID.randomUUID()), 0);
         apply(new MetadataCommand.CreateTopic(
-                ClusterCalls.requestId(), new NewTopic("t", id.topicId(), 1, 1, RestoreScene.TIERED)));
+                Uuids.newRequestId(), new NewTopic("t", id.topicId(), 1, 1, RestoreScene.TIERED)));
         commit(id, 100);
         var epoch = image().partition(id).orElseThrow().leaderEpoch();
         var take = new ArchiveRequest.TakeHeads(List.of(
                 new ArchiveRequest.HeadChange(id, epoch, image().archiveHead(id).orElseThrow())));
         apply(new ArchiveRequest.AdvanceStart(id, epoch, new Offset(50), Optional.empty()));
-        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.Open(Optional.empty(), 0)));
+        apply(new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.Open(Optional.empty(), 0)));
         assertTrue(apply(take) instanceof MetadataReply.Rejected);
-        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), HistoryRequest.Open.forNewerHeads(1, 0)));
+        apply(new MetadataCommand.AlterHistory(Uuids.newRequestId(), HistoryRequest.Open.forNewerHeads(1, 0)));
         assertTrue(apply(take) instanceof MetadataReply.Done);
         assertEquals(new Offset(50), image().archiveHead(id).orElseThrow().start());
         apply(new ArchiveRequest.Move("own", "new"));
@@ -344,7 +345,7 @@ class FolderOwnershipTest {
     }
 
     private void elect() {
-        apply(new MetadataCommand.AlterHistory(ClusterCalls.requestId(), new HistoryRequest.BeginEra()));
+        apply(new MetadataCommand.AlterHistory(Uuids.newRequestId(), new HistoryRequest.BeginEra()));
     }
 
     private MetadataImage image() {
@@ -352,7 +353,7 @@ class FolderOwnershipTest {
     }
 
     private MetadataReply apply(ArchiveRequest request) {
-        return apply(new MetadataCommand.AlterArchive(ClusterCalls.requestId(), request));
+        return apply(new MetadataCommand.AlterArchive(Uuids.newRequestId(), request));
     }
 
     private MetadataReply apply(MetadataCommand command) {

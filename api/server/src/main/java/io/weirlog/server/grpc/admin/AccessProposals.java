@@ -9,6 +9,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.MetadataMachine;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
@@ -20,7 +21,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.TokenSummary;
 import io.weirlog.wire.Problems;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
@@ -102,7 +102,7 @@ final class AccessProposals {
         return expired.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : client.propose(new MetadataCommand.AlterAccess(
-                                new RequestId(UUID.randomUUID()),
+                                Uuids.newRequestId(),
                                 new AccessRequest.RevokeToken(expired.get().id())))
                         .handle((_, _) -> null);
     }

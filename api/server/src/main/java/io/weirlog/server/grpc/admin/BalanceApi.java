@@ -16,6 +16,7 @@ import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.RebalanceImage;
 import io.weirlog.metadata.image.RebalanceImage.State;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.balance.BalanceCalls;
 import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.server.config.LiveConfig;
@@ -32,7 +33,6 @@ import io.weirlog.v1.StartRebalanceRequest;
 import io.weirlog.v1.StartRebalanceResponse;
 import io.weirlog.wire.Problems;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -74,8 +74,7 @@ public final class BalanceApi {
     private CompletableFuture<PlanRebalanceResponse> plan(PlanRebalanceRequest request) {
         var image = topics.image();
         var removed = removed(image, request.getRemovedBrokerIdsList());
-        MetadataRequests.accepted(
-                image.dryRun(startCommand(new RequestId(UUID.randomUUID()), removed, Survey.NONE)), "");
+        MetadataRequests.accepted(image.dryRun(startCommand(Uuids.newRequestId(), removed, Survey.NONE)), "");
         return CompletableFuture.supplyAsync(() -> preview(image, removed), executor)
                 .thenApply(preview -> BalanceMessages.plan(image, preview.survey(), preview.load(), preview.plan()));
     }

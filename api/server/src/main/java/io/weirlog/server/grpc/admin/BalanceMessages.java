@@ -9,7 +9,6 @@ import io.weirlog.metadata.balance.ClusterLoad;
 import io.weirlog.metadata.balance.Survey;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.RebalanceImage.Move;
-import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.BalanceSpread;
 import io.weirlog.v1.BrokerShare;
@@ -96,9 +95,7 @@ final class BalanceMessages {
 
     private static RebalanceMove.Builder move(MetadataImage image, Move move) {
         return RebalanceMove.newBuilder()
-                .setTopic(image.topic(move.partition().topicId())
-                        .map(TopicImage::name)
-                        .orElse(""))
+                .setTopic(image.topicName(move.partition().topicId()))
                 .setPartition(move.partition().partition())
                 .addAllCurrentBrokerIds(Brokers.numbers(move.from()))
                 .addAllTargetBrokerIds(Brokers.numbers(move.to()))

@@ -62,7 +62,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -312,7 +311,7 @@ public final class ClusterApi {
                 .setFeatureLevel(level)
                 .addAllNewerLevels(newerThan(image.featureLevel()));
         if (request.getDryRun()) {
-            var command = new MetadataCommand.FinalizeFeatureLevel(new RequestId(UUID.randomUUID()), level);
+            var command = new MetadataCommand.FinalizeFeatureLevel(Uuids.newRequestId(), level);
             MetadataRequests.accepted(image.dryRun(command), "");
             return CompletableFuture.completedFuture(
                     answer.setMetadataIndex(image.index()).build());

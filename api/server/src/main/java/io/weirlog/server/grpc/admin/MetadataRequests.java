@@ -84,7 +84,7 @@ final class MetadataRequests {
     /// Returns the id that the current call's user has chosen, or a new one if the request has none.
     static RequestId id(ByteString bytes) {
         if (bytes.isEmpty()) {
-            return new RequestId(UUID.randomUUID());
+            return Uuids.newRequestId();
         }
         var id = Uuids.uuid(bytes).orElseThrow(() -> ProblemException.invalid("`request_id` must have 16 bytes"));
         var client = RequestOrigin.current().client();

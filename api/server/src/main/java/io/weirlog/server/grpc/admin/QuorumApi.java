@@ -15,11 +15,11 @@ import io.weirlog.metadata.QuorumDescription.Member;
 import io.weirlog.metadata.QuorumRole;
 import io.weirlog.metadata.codec.SnapshotCodec;
 import io.weirlog.metadata.command.MetadataCommand;
-import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.metadata.quorum.MetadataQuorum;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.Uuids;
 import io.weirlog.server.explain.Voters;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
@@ -41,7 +41,6 @@ import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -204,7 +203,7 @@ public final class QuorumApi {
                 return CompletableFuture.completedFuture(result);
             }
             var command = new MetadataCommand.UnregisterController(
-                    new RequestId(UUID.randomUUID()), node, known.get().incarnation());
+                    Uuids.newRequestId(), node, known.get().incarnation());
             return client.propose(command)
                     .thenApply(_ -> left ? voters(own) : result)
                     .exceptionally(failure -> new MembershipResult.Unknown("node " + node
@@ -240,8 +239,7 @@ public final class QuorumApi {
 
     /// Returns a retryable error, because all calls of this service are safe to repeat.
     private static Problem noneActive(String message) {
-        return ServerProblems.retryable(Problems.problem(
-                Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, message + ": try again"));
+        return ServerProblems.unavailable(ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE, message + ": try again");
     }
 
     /// Hashes the metadata on a voter. Other nodes lack the stored replies for retries, so their hash would differ.

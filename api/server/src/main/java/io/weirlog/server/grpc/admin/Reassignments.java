@@ -1,9 +1,7 @@
 package io.weirlog.server.grpc.admin;
 
 import io.weirlog.common.BrokerId;
-import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.PartitionLog;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.ReassignmentPlan;
@@ -135,21 +133,15 @@ final class Reassignments {
     }
 
     private static void describe(DescribeReplicasResponse.Builder answer, PartitionRef partition, PartitionView view) {
-        var replica = LocalReplica.newBuilder().setTopic(partition.getTopic()).setPartition(partition.getPartition());
-        switch (view) {
-            case PartitionView.Leading leading ->
-                answer.addReplicas(describe(replica, leading.log(), leading.highWatermark())
-                        .setLeading(true));
-            case PartitionView.Following following ->
-                answer.addReplicas(describe(replica, following.log(), following.highWatermark()));
-            case PartitionView.Opening _, PartitionView.Failed _, PartitionView.Closed _ -> {}
+        if (view instanceof PartitionView.Open open) {
+            answer.addReplicas(LocalReplica.newBuilder()
+                    .setTopic(partition.getTopic())
+                    .setPartition(partition.getPartition())
+                    .setLeading(open instanceof PartitionView.Leading)
+                    .setLogStartOffset(open.log().logStartOffset().value())
+                    .setHighWatermark(open.highWatermark().value())
+                    .setLogEndOffset(open.log().logEndOffset().value())
+                    .setSizeBytes(open.log().sizeBytes()));
         }
-    }
-
-    private static LocalReplica.Builder describe(LocalReplica.Builder replica, PartitionLog log, Offset highWatermark) {
-        return replica.setLogStartOffset(log.logStartOffset().value())
-                .setHighWatermark(highWatermark.value())
-                .setLogEndOffset(log.logEndOffset().value())
-                .setSizeBytes(log.sizeBytes());
     }
 }

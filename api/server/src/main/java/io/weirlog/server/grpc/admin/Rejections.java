@@ -115,9 +115,8 @@ final class Rejections {
                                     + (e.outcomeKnownNotApplied() ? "" : " with the same request_id")),
                     OUTAGE_RETRY_MILLIS);
         }
-        return ServerProblems.retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return ServerProblems.unavailable(
                 ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                "the metadata quorum did not answer (" + e.getMessage() + "): try again with the same request_id"));
+                "the metadata quorum did not answer (" + e.getMessage() + "): try again with the same request_id");
     }
 }

@@ -93,12 +93,11 @@ final class CommitLane {
             return parts.getFirst().answer;
         }
         var answers = parts.stream().map(Waiting::answer).toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> {
-                    var whole = CommitOffsetsResponse.newBuilder();
-                    answers.forEach(answer -> whole.mergeFrom(answer.join()));
-                    return whole.build();
-                });
+        return Futures.all(answers).thenApply(all -> {
+            var whole = CommitOffsetsResponse.newBuilder();
+            all.forEach(whole::mergeFrom);
+            return whole.build();
+        });
     }
 
     /// Completes when all commits so far have succeeded or failed.

@@ -60,15 +60,6 @@ public final class FetchReader {
 
     private CompletableFuture<FetchedEntry> read(FetchPartition wanted, long bytesLeft) {
         var entry = FetchedPartition.newBuilder().setTopic(wanted.getTopic()).setPartition(wanted.getPartition());
-        return read(wanted, entry, bytesLeft);
-    }
-
-    private static FetchedEntry empty(FetchedPartition.Builder entry) {
-        return new FetchedEntry(entry.build(), Payload.NONE);
-    }
-
-    private CompletableFuture<FetchedEntry> read(
-            FetchPartition wanted, FetchedPartition.Builder entry, long bytesLeft) {
         switch (topics.find(wanted.getTopic(), wanted.getTopicId(), OptionalInt.of(wanted.getPartition()))) {
             case TopicLookup.Found.Nothing(var problem) -> {
                 return CompletableFuture.completedFuture(empty(entry.setProblem(problem)));
@@ -100,6 +91,10 @@ public final class FetchReader {
             case PartitionReader.Outcome.Failed(var problem) -> empty(entry.setProblem(problem));
             case PartitionReader.Outcome.Data(var found) -> entry(id, wanted, entry, found, maxBytes);
         });
+    }
+
+    private static FetchedEntry empty(FetchedPartition.Builder entry) {
+        return new FetchedEntry(entry.build(), Payload.NONE);
     }
 
     private FetchedEntry entry(

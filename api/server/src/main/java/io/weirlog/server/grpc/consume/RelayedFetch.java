@@ -1,9 +1,11 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Timers;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.RelayedRpc;
@@ -27,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -158,8 +159,7 @@ final class RelayedFetch {
         List<CompletableFuture<Void>> rounds = new ArrayList<>();
         byBroker.forEach((broker, indexes) -> rounds.add(
                 broker.map(id -> lookAt(id, indexes, waits, found)).orElseGet(() -> lookHere(indexes, found))));
-        var _ = CompletableFuture.allOf(rounds.toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> task.execute(() -> judge(number, leaderWaits, entries(found))));
+        var _ = Futures.all(rounds).thenRun(() -> task.execute(() -> judge(number, leaderWaits, entries(found))));
     }
 
     private static List<FetchedEntry> entries(@Nullable FetchedEntry[] found) {
@@ -316,10 +316,7 @@ final class RelayedFetch {
 
     private void later(long millis) {
         waiting = true;
-        try {
-            var _ = relay.timers()
-                    .schedule(() -> task.execute(this::lookAgain), Math.max(1, millis), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
+        if (!Timers.trySchedule(relay.timers(), Math.max(1, millis), () -> task.execute(this::lookAgain))) {
             end();
         }
     }

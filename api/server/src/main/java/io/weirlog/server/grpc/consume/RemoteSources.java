@@ -3,6 +3,7 @@ package io.weirlog.server.grpc.consume;
 import io.grpc.Context;
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.ReplicaManager;
+import io.weirlog.server.Timers;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.Routes;
@@ -16,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 
 /// Reads a Consume stream's partitions that other brokers lead. Keeps one [ConsumeLink] per leader, or several if one
 /// link cannot hold all of that leader's partitions.
@@ -203,19 +202,12 @@ final class RemoteSources implements AutoCloseable {
         if (closed) {
             return;
         }
-        try {
-            var _ = dependencies
-                    .relay()
-                    .timers()
-                    .schedule(
-                            () -> execute(() -> {
-                                if (!closed) {
-                                    task.run();
-                                }
-                            }),
-                            millis,
-                            TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
+        Runnable unlessClosed = () -> execute(() -> {
+            if (!closed) {
+                task.run();
+            }
+        });
+        if (!Timers.trySchedule(dependencies.relay().timers(), millis, unlessClosed)) {
             // The node is stopping, and notifies the stream separately.
             closed = true;
         }

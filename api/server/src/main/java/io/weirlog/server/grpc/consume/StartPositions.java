@@ -2,8 +2,8 @@ package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.Futures;
 import io.weirlog.common.Offset;
+import io.weirlog.server.Positions;
 import io.weirlog.server.relay.Routes;
-import io.weirlog.v1.ListOffsetsPartition;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListedOffset;
 import io.weirlog.v1.StartPosition;
@@ -66,28 +66,17 @@ final class StartPositions {
         void add(int index, Subscriptions.Beginning beginning) {
             if (beginning.start().hasTimestamp()) {
                 // Look up the log's end before the timestamp, so that records written in between are not skipped.
-                add(
-                        index,
-                        beginning.cursor(),
-                        StartPosition.newBuilder()
-                                .setLatest(StartPosition.Latest.getDefaultInstance())
-                                .build());
+                add(index, beginning.cursor(), Positions.LATEST);
             }
             add(index, beginning.cursor(), beginning.start());
         }
 
         private void add(int index, Cursor cursor, StartPosition start) {
-            var asked = start.getPositionCase() == StartPosition.PositionCase.POSITION_NOT_SET
-                    ? StartPosition.newBuilder()
-                            .setEarliest(StartPosition.Earliest.getDefaultInstance())
-                            .build()
-                    : start;
+            var asked =
+                    start.getPositionCase() == StartPosition.PositionCase.POSITION_NOT_SET ? Positions.EARLIEST : start;
             // All cursors of a stream have the same isolation level.
             request.setIsolation(cursor.isolation.message());
-            request.addPartitions(ListOffsetsPartition.newBuilder()
-                    .setTopic(cursor.topic)
-                    .setPartition(cursor.id.partition())
-                    .setPosition(asked));
+            request.addPartitions(Positions.query(cursor.topic, cursor.id.partition(), asked));
             indexes.add(index);
         }
 

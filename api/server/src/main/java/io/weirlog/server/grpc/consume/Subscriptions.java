@@ -192,7 +192,7 @@ final class Subscriptions {
 
     /// Returns the name of the partition's topic; empty if the topic was deleted.
     String name(TopicPartition id) {
-        return topics.image().topic(id.topicId()).map(TopicImage::name).orElse("");
+        return topics.image().topicName(id.topicId());
     }
 
     boolean stillExists(TopicPartition id) {

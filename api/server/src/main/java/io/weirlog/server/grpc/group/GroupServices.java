@@ -8,7 +8,6 @@ import io.weirlog.coordinator.group.GroupRequest;
 import io.weirlog.internal.v1.LaggingGroup;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.Timers;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.config.LagDetail;
@@ -57,8 +56,6 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /// Wires consumer groups: this broker's coordinators, the routes to all others, and the services in front of them.
 public final class GroupServices implements AutoCloseable {
-    private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
-
     private final ScheduledExecutorService timers = Timers.named("weirlog-groups-timer");
     private final Executor executor;
     private final Coordinators<GroupRequest, GroupReply> coordinators;
@@ -87,12 +84,7 @@ public final class GroupServices implements AutoCloseable {
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 new GroupKind(config),
-                new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions),
-                        ReplicationClock.SYSTEM,
-                        executor,
-                        timers,
-                        DECOMPRESSED_BYTES_MAX));
+                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), executor, timers));
         var creation = new TopicCreation(OffsetsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.confirmations = new TransactionConfirmations(transactions, topics, creation::attempt);
         this.local = new LocalGroups(coordinators, creation::attempt, confirmations);

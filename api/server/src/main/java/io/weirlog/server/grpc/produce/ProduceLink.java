@@ -10,6 +10,7 @@ import io.grpc.stub.StreamObserver;
 import io.weirlog.common.BrokerId;
 import io.weirlog.replication.append.Acks;
 import io.weirlog.scheduler.Scheduler;
+import io.weirlog.server.Timers;
 import io.weirlog.server.grpc.produce.InFlightAppends.Entry;
 import io.weirlog.server.partition.CheckedBatch;
 import io.weirlog.server.relay.Relay;
@@ -24,7 +25,6 @@ import io.weirlog.v1.Routing;
 import io.weirlog.wire.Framed;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -225,14 +225,9 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
         if (looking || inFlight.isEmpty()) {
             return;
         }
-        try {
-            var step = Scheduler.step("relay-timeouts", this::look, this::lookLater);
-            var _ = dependencies.relay().timers().schedule(step, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-            looking = true;
-        } catch (RejectedExecutionException e) {
-            // The node is stopping, and the call ends with its connection.
-            looking = false;
-        }
+        var step = Scheduler.step("relay-timeouts", this::look, this::lookLater);
+        // If the node is stopping, the call ends with its connection.
+        looking = Timers.trySchedule(dependencies.relay().timers(), LOOK_MILLIS, step);
     }
 
     /// Fails overdue appends, and cancels the stream if it did not open in time.

@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc.produce;
 
-import io.grpc.Status;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.ProducerIds;
@@ -10,7 +9,6 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.InitProducerRequest;
 import io.weirlog.v1.InitProducerResponse;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.Problems;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,9 +59,8 @@ final class ProducerInits {
     }
 
     private static Problem noIds(String why) {
-        return ServerProblems.retryable(Problems.problem(
-                Status.Code.UNAVAILABLE,
+        return ServerProblems.unavailable(
                 ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE,
-                "no producer id is available right now (" + why + "): try again"));
+                "no producer id is available right now (" + why + "): try again");
     }
 }

@@ -10,7 +10,6 @@ import io.weirlog.internal.v1.QueueCoordinatorServiceGrpc;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.metadata.MetadataListener;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.coordinator.CoordinatorCalls;
@@ -51,7 +50,6 @@ import java.util.concurrent.ScheduledExecutorService;
 /// Wires queues: this broker's coordinators, the routes to all others, and the services in front of them. It starts no
 /// thread and creates no topic before the cluster has a queue.
 public final class QueueServices implements AutoCloseable {
-    private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
     private static final long CACHE_BYTES =
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
 
@@ -100,12 +98,7 @@ public final class QueueServices implements AutoCloseable {
         this.coordinators = new Coordinators<>(
                 topics.self(),
                 kind,
-                new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions),
-                        ReplicationClock.SYSTEM,
-                        executor,
-                        timers,
-                        DECOMPRESSED_BYTES_MAX));
+                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), executor, timers));
         var stored = QueuesTopic.with(config.coordination().queueDurability());
         var creation = new TopicCreation(stored, topics, broker.metadata(), broker.openings()::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.QUEUES, executor)

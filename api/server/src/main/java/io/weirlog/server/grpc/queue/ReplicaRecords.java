@@ -2,7 +2,6 @@ package io.weirlog.server.grpc.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.ServerProblems;
@@ -50,7 +49,7 @@ final class ReplicaRecords implements LeasedRecords.Source {
 
     @Override
     public RecordChunk read(TopicPartition id, long from, LeaderEpoch epoch, int bytesMax) {
-        var topic = topics.image().topic(id.topicId()).map(TopicImage::name).orElse("");
+        var topic = topics.image().topicName(id.topicId());
         var wanted = FetchPartition.newBuilder()
                 .setTopic(topic)
                 .setTopicId(Uuids.bytes(id.topicId()))
@@ -103,8 +102,7 @@ final class ReplicaRecords implements LeasedRecords.Source {
             return chunk.end();
         }
         var query = ListOffsetsPartition.newBuilder()
-                .setTopic(
-                        topics.image().topic(id.topicId()).map(TopicImage::name).orElse(""))
+                .setTopic(topics.image().topicName(id.topicId()))
                 .setTopicId(Uuids.bytes(id.topicId()))
                 .setPartition(id.partition())
                 .setEndOfLeaderEpoch(epoch.value());

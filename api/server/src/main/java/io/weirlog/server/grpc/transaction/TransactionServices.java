@@ -6,7 +6,6 @@ import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
 import io.weirlog.metadata.MetadataClient;
 import io.weirlog.replication.ReplicaManager;
-import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.server.Timers;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.coordinator.CoordinatorCalls;
@@ -38,8 +37,6 @@ import java.util.concurrent.ScheduledExecutorService;
 /// Wires transactions: this broker's coordinators, their marker writer, the routes to other coordinators, and the
 /// services in front of them.
 public final class TransactionServices implements AutoCloseable {
-    private static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
-
     private final ScheduledExecutorService timers = Timers.named("weirlog-transactions-timer");
     private final TopicLookup topics;
     private final AtomicWrites writes;
@@ -71,12 +68,7 @@ public final class TransactionServices implements AutoCloseable {
                 topics.self(),
                 new TransactionKind(
                         config(config), producerIds::nextForTransactions, new MarkerWriter(leaders, executor, timers)),
-                new Coordinators.Dependencies(
-                        CoordinatorPartitions.of(partitions),
-                        ReplicationClock.SYSTEM,
-                        executor,
-                        timers,
-                        DECOMPRESSED_BYTES_MAX));
+                new Coordinators.Dependencies(CoordinatorPartitions.of(partitions), executor, timers));
         var creation = new TopicCreation(TransactionsTopic.TOPIC, topics, metadata, openings::await, executor);
         this.calls = new CoordinatorCalls<>(topics, coordinators, creation, relay, RelayedRpc.TRANSACTIONS, executor);
         this.writes = new AtomicWrites(topics, calls, relay, executor);

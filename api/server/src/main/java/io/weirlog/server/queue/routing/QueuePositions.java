@@ -3,12 +3,12 @@ package io.weirlog.server.queue.routing;
 import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.queue.message.QueueSettings;
-import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.Positions;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.group.LogEnds;
@@ -40,8 +40,6 @@ import java.util.stream.IntStream;
 /// Looks up offsets for queues at the partitions' leaders.
 public final class QueuePositions {
     private static final int SEEKS_MAX = 10_000;
-    private static final StartPosition EARLIEST = SettingsMessages.position(Start.EARLIEST);
-    private static final StartPosition LATEST = SettingsMessages.position(Start.LATEST);
 
     private final TopicLookup topics;
     private final LogEnds ends;
@@ -86,7 +84,7 @@ public final class QueuePositions {
                         .map(partition -> query(
                                 topic,
                                 partition.partition(),
-                                QueueRetention.queueOf(topic).equals(queue) ? EARLIEST : start)))
+                                QueueRetention.queueOf(topic).equals(queue) ? Positions.EARLIEST : start)))
                 .toList();
         return find(queries, SettingsMessages.isolation(after))
                 .thenApply(found -> found.stream()
@@ -171,12 +169,7 @@ public final class QueuePositions {
     /// Adds the records that the coordinator has not heard of yet.
     CompletableFuture<DescribeQueueResponse> withEnds(DescribeQueueResponse queue) {
         var queries = queue.getPartitionsList().stream()
-                .map(one -> ListOffsetsPartition.newBuilder()
-                        .setTopic(one.getTopic())
-                        .setTopicId(one.getTopicId())
-                        .setPartition(one.getPartition())
-                        .setPosition(LATEST)
-                        .build())
+                .map(one -> Positions.query(one.getTopic(), one.getTopicId(), one.getPartition(), Positions.LATEST))
                 .toList();
         return list(queries, Isolation.ISOLATION_READ_UNCOMMITTED).thenApply(listed -> {
             var response = queue.toBuilder();
@@ -211,7 +204,7 @@ public final class QueuePositions {
         var byTime = queries.stream().anyMatch(query -> query.getPosition().hasTimestamp());
         var endQueries = queries.stream()
                 .filter(_ -> byTime)
-                .map(query -> query.toBuilder().setPosition(LATEST).build())
+                .map(query -> query.toBuilder().setPosition(Positions.LATEST).build())
                 .toList();
         return list(endQueries, isolation)
                 .thenCompose(latest -> list(queries, isolation).thenApply(listed -> {
@@ -235,11 +228,6 @@ public final class QueuePositions {
     }
 
     private static ListOffsetsPartition query(TopicImage topic, int partition, StartPosition position) {
-        return ListOffsetsPartition.newBuilder()
-                .setTopic(topic.name())
-                .setTopicId(Uuids.bytes(topic.id()))
-                .setPartition(partition)
-                .setPosition(position)
-                .build();
+        return Positions.query(topic.name(), Uuids.bytes(topic.id()), partition, position);
     }
 }
