@@ -136,6 +136,26 @@ class LostLogTest extends ThreeBrokers {
         assertHealed();
     }
 
+    /// The disk looks the same as after the loss of a log whose watermark was not saved yet.
+    @Test
+    void aLogThatWasNeverCreatedWaitsForAnotherReplica() throws Exception {
+        withoutController.add(ONE);
+        start(LogConfig.defaults(), 1);
+        stopAll();
+        assertFalse(Files.exists(first().resolve(LOG)));
+        withoutController.clear();
+
+        start(ONE);
+        broker(ONE).assignments().quarantineUnexpected(Set.of(LOG));
+        controller().restartWith(ALL);
+        assertTrue(broker(ONE).assignments().awaitOpen(List.of(ID), 20_000));
+        assertEquals(List.of(TWO, THREE), controller().current().metadata().inSync());
+
+        start(TWO);
+        controller().publish();
+        await(() -> controller().current().metadata().inSync().contains(ONE));
+    }
+
     /// Its followers would take the later start for a deletion.
     @Test
     @Tag("long")

@@ -59,8 +59,15 @@ final class SimLastFault {
         var mayWipe = cluster.rot.flips.canDoWithout(missing.getFirst());
         var underWay = metadata.underWay();
         var position = metadata.length();
+        var unopened = SimReplica.ofMainTopic(cluster).stream()
+                .filter(SimLastFault::isYetToOpen)
+                .toList();
         missing.forEach(node -> node.stayAway(true));
         nodes.forEach(fault == Fault.LAST_KILL ? SimNode::kill : SimNode::crash);
+        // A start cannot tell a log that was never created from a lost one, so such a replica must not lead (L3).
+        var uncreated = unopened.stream()
+                .filter(replica -> replica.directory().isEmpty())
+                .toList();
         cluster.runFor(plan.sessionMillis() * 1000 + 500_000);
         // What only the page cache had is there as long as the machine goes on.
         var keepsRecords = fault == Fault.LAST_KILL || plan.durability() == Durability.FSYNC;
@@ -75,7 +82,9 @@ final class SimLastFault {
         if (keepsRecords) {
             inSync.forEach((id, members) -> ClusterOracle.check(
                     cluster.latestPartition(id).leader().isPresent()
-                            || members.stream().allMatch(it -> lost.contains(it) || doubtful.contains(it)),
+                            || members.stream()
+                                    .allMatch(it ->
+                                            lost.contains(it) || doubtful.contains(it) || includes(uncreated, id, it)),
                     "liveness: without %s nobody leads p%s, of which %s had everything, %s perhaps not: %s",
                     missing,
                     id.partition(),
@@ -97,6 +106,19 @@ final class SimLastFault {
                     .filter(id -> !inSync.getOrDefault(id, List.of()).isEmpty())
                     .forEach(this::awaitLeader);
         }
+    }
+
+    private static boolean isYetToOpen(SimReplica replica) {
+        return replica.node().life().filter(SimLife::isOpen).stream()
+                .anyMatch(life -> life.view(replica.id())
+                        .map(PartitionView.Opening.class::isInstance)
+                        .orElse(true));
+    }
+
+    private static boolean includes(List<SimReplica> replicas, TopicPartition id, BrokerId broker) {
+        return replicas.stream()
+                .anyMatch(replica ->
+                        replica.id().equals(id) && replica.node().id().equals(broker));
     }
 
     private void awaitLeader(TopicPartition id) {
