@@ -84,14 +84,14 @@ final class SimRest {
         var connections = cluster.network.opened();
         long commands;
         long trailing;
-        var rounds = 0;
+        var roundsLeft = stillRoundsMax(world, plan.scaled(STILL_MICROS));
         do {
             var commandsBefore = metadata.proposals();
             var trailingBefore = metadata.trailingProposals();
             cluster.runFor(plan.scaled(STILL_MICROS));
             commands = metadata.proposals() - commandsBefore;
             trailing = metadata.trailingProposals() - trailingBefore;
-        } while (commands > 0 && commands == trailing && ++rounds < STILL_ROUNDS_MAX);
+        } while (commands > 0 && commands == trailing && --roundsLeft > 0);
         var excused = cluster.activities().stream().anyMatch(Activity::retriesForEver) ? trailing : 0;
         ClusterOracle.check(
                 commands == excused, "liveness: %s commands to the controller while nothing happens", commands);
@@ -99,6 +99,12 @@ final class SimRest {
                 cluster.network.opened() == connections,
                 "liveness: %s new connections while nothing happens",
                 cluster.network.opened() - connections);
+    }
+
+    /// A delayed duplicate of a request may write, although its client has stopped. So the limit counts from the round
+    /// in which the last one arrives.
+    static long stillRoundsMax(SimWorld world, long roundMicros) {
+        return STILL_ROUNDS_MAX + Math.max(0, world.lastCopyMicros() - world.nowMicros()) / roundMicros;
     }
 
     void awaitRest() {

@@ -56,7 +56,9 @@ abstract class SimStep<T> {
         var number = ++attempt;
         deliver(0, result -> answered(number, result));
         if (comesAgain() && random.nextInt(10) == 0) {
-            deliver(300_000 + random.nextInt(8_000_000), _ -> world.count("late copy within a transaction"));
+            var lateMicros = 300_000 + random.nextInt(8_000_000);
+            world.expectLateCopy(lateMicros);
+            deliver(lateMicros, _ -> world.count("late copy within a transaction"));
         }
         var patience = Math.clamp(giveUpMicros - world.nowMicros(), 0, 500_000 + random.nextInt(1_500_000));
         world.after(patience, () -> answered(number, new Result.Again<>()));

@@ -53,6 +53,7 @@ final class SimWorld {
     private final Optional<PrintStream> story;
     private final Map<String, Long> coverage = new HashMap<>();
     private long nowMicros;
+    private long lastCopyMicros;
     private long events;
     private int eventsInMoment;
     private long scheduled;
@@ -84,6 +85,15 @@ final class SimWorld {
 
     long nowMillis() {
         return nowMicros / 1000;
+    }
+
+    void expectLateCopy(long inMicros) {
+        lastCopyMicros = Math.max(lastCopyMicros, nowMicros + inMicros);
+    }
+
+    /// Returns when the last delayed duplicate of a transactional producer's request is due.
+    long lastCopyMicros() {
+        return lastCopyMicros;
     }
 
     long events() {
