@@ -259,6 +259,18 @@ final class ReaderRestore {
         }
     }
 
+    /// Restores the positions in a dead topic that is no longer pending.
+    void seekEarlierLetters(MetadataImage image) {
+        if (reader.getQueueSettings().getDeadTopic().isEmpty()) {
+            return;
+        }
+        var pending = topics().map(TopicRestore::name).collect(Collectors.toSet());
+        describeQueue().stream()
+                .flatMap(queue -> LetterRestore.seeks(packed.unpack(), queue, pending, image).stream())
+                .gather(Gatherers.windowFixed(POSITIONS_PER_REQUEST))
+                .forEach(seeks -> LetterRestore.apply(calls, reader.getName(), seeks));
+    }
+
     private Optional<DescribeQueueResponse> describeQueue() {
         return calls.find(
                 QueueServiceGrpc.getDescribeQueueMethod(),

@@ -6,6 +6,7 @@ import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.client.PartitionRef;
 import io.weirlog.client.RestoreOptions;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,25 @@ class RestoredLettersTest {
 
     RestoredLettersTest(@TempDir Path folder) throws IOException {
         scene = new RestoreScene(Files.createDirectory(folder.resolve("store")));
+    }
+
+    @Test
+    void aQueueThatIsRestoredAfterItsDeadTopicKeepsItsLetters() throws Exception {
+        try (var node = scene.startNode("new")) {
+            restoreAndKick(node, restoreOnlyTheDeadTopic(node));
+        }
+    }
+
+    @Test
+    void aQueueIsRestoredAfterItsDeadTopicWasTrimmed() throws Exception {
+        try (var node = scene.startNode("new")) {
+            var options = restoreOnlyTheDeadTopic(node);
+            node.client().admin().deleteRecords(Map.of(new PartitionRef("dead", 0), 3L));
+
+            assertEquals(List.of(), restore(node.client(), options).problems());
+            var letters = RestoreScene.records(node.client(), "dead");
+            assertEquals(Math.min(2, letters.size()), kick(new TestQueue(node.channel, "mail"), 0));
+        }
     }
 
     @Test
@@ -78,6 +99,19 @@ class RestoredLettersTest {
                     ByteString.copyFrom(bytes),
                     queue.take(1).getFirst().getRecord().getValue());
         }
+    }
+
+    /// The queue's topic fails, because its name is taken.
+    private RestoreOptions restoreOnlyTheDeadTopic(TestNode node) throws Exception {
+        RestoreOptions options;
+        try (var old = scene.startNode("old")) {
+            buryFourAndFinishTwo(old);
+            options = RestoreOptions.cluster(scene.backupName(old.client()));
+        }
+        node.create("mail", 1, Map.of());
+        RestoreScene.assertProblem("mail", restore(node.client(), options));
+        node.client().admin().deleteTopic("mail");
+        return options;
     }
 
     private void buryFourAndFinishTwo(TestNode node) throws IOException {
