@@ -53,8 +53,7 @@ record RestoreSource(
         var candidates = keys;
         var begun = begunAt(backup, cluster, request).filter(_ -> !request.hasAt());
         if (begun.isPresent() && keys.stream().anyMatch(key -> key.millis() == begun.get())) {
-            candidates =
-                    keys.stream().filter(key -> key.millis() <= begun.get()).toList();
+            candidates = upTo(keys, begun.get());
         } else if (begun.isPresent()) {
             notes.accept("the checkpoint of " + Instant.ofEpochMilli(begun.get())
                     + " is gone, so the restore continues with the newest");
@@ -73,6 +72,15 @@ record RestoreSource(
                 Optional.of(chosen),
                 image,
                 PartitionEnds.byPartition(chosen.body().getEnds().getLaggingList()));
+    }
+
+    /// Returns the keys that end with the checkpoint of this time. Comparing times is not enough: after a clock was set
+    /// back, a newer checkpoint has an earlier time.
+    static List<CheckpointKey> upTo(List<CheckpointKey> keys, long millis) {
+        int last = keys.stream().map(CheckpointKey::millis).toList().lastIndexOf(millis);
+        return keys.subList(0, last + 1).stream()
+                .filter(key -> key.millis() <= millis)
+                .toList();
     }
 
     /// Returns the last sound checkpoint that is not after `at`.
