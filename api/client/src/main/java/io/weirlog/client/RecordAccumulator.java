@@ -74,14 +74,21 @@ final class RecordAccumulator {
             return taken(
                     lane, lane.offer(topic, record, bytes, callback, batchBytesMax, unlessEnded(NewBatch.LIKE_LAST)));
         }
-        var current = lanes.sticky().current(topic);
+        var sticky = lanes.sticky();
+        var current = sticky.current(topic);
         var lane = lanes.lane(topic.ref(current));
         var offer = lane.offer(topic, record, bytes, callback, batchBytesMax, NewBatch.NONE);
         if (!offer.taken()) {
-            lane = lanes.lane(topic.ref(lanes.sticky().next(topic, current)));
-            var newBatch = offer == PartitionLane.Offer.FULL ? NewBatch.FULL_SIZE : NewBatch.LIKE_LAST;
+            var isFull = offer == PartitionLane.Offer.FULL;
+            if (isFull
+                    || !sticky.hasRoom(bytes, batchBytesMax)
+                    || topic.leader(current).isEmpty()) {
+                lane = lanes.lane(topic.ref(sticky.next(topic, current)));
+            }
+            var newBatch = isFull ? NewBatch.FULL_SIZE : NewBatch.LIKE_LAST;
             offer = lane.offer(topic, record, bytes, callback, batchBytesMax, unlessEnded(newBatch));
         }
+        sticky.added(bytes);
         return taken(lane, offer);
     }
 

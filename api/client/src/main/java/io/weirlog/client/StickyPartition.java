@@ -1,11 +1,14 @@
 package io.weirlog.client;
 
+import io.weirlog.record.BatchFormat;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// Chooses the partition for a topic's records that may go to any. It keeps one until its batch is closed (KIP-480),
-/// which gives fewer and fuller batches. Thread-safe.
+/// Chooses the partition for a topic's records that may go to any. It keeps one for the bytes of a full batch, even
+/// if they leave in many small ones (KIP-794). Those then share the partition's writes and syncs. Thread-safe.
 final class StickyPartition {
     private final AtomicInteger current;
+    private final AtomicLong addedBytes = new AtomicLong();
 
     StickyPartition(int first) {
         current = new AtomicInteger(first);
@@ -21,11 +24,25 @@ final class StickyPartition {
         return partition % topic.partitionCount();
     }
 
+    /// Counts a record for the current partition.
+    void added(long bytes) {
+        addedBytes.addAndGet(bytes);
+    }
+
+    /// Returns whether a record of this size may begin another batch in the current partition.
+    boolean hasRoom(long bytes, int batchBytesMax) {
+        return BatchFormat.HEADER_BYTES + addedBytes.get() + bytes <= batchBytesMax;
+    }
+
     /// Advances from `partition` to the next one with a leader. If another thread has already advanced, returns its
     /// choice.
     int next(TopicMetadata topic, int partition) {
         var next = following(topic, partition);
-        return current.compareAndSet(partition, next) ? next : current(topic);
+        if (!current.compareAndSet(partition, next)) {
+            return current(topic);
+        }
+        addedBytes.set(0);
+        return next;
     }
 
     private static int following(TopicMetadata topic, int partition) {

@@ -1,11 +1,13 @@
 package io.weirlog.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import io.weirlog.record.ArraySource;
 import io.weirlog.record.Compression;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,5 +36,40 @@ class RecordAccumulatorTest {
             assertFalse(accumulator.incomplete().isEmpty());
         }
         divided.join();
+    }
+
+    @Test
+    void recordsWithoutKeysStayForTheBytesOfABatchAlthoughEachLeavesAlone() {
+        var topic = StickyPartitionTest.topic(4, 0, 1, 2, 3);
+        var partitions =
+                IntStream.range(0, 4 * 127).mapToObj(i -> sendAlone(topic)).toList();
+
+        for (var i = 0; i < partitions.size(); i++) {
+            assertEquals((partitions.get(0) + i / 127) % 4, partitions.get(i), "record " + i);
+        }
+    }
+
+    @Test
+    void recordsWithoutKeysLeaveAPartitionThatHasLostItsLeader() {
+        var other = 1 - sendAlone(StickyPartitionTest.topic(2, 0, 1));
+
+        assertEquals(other, sendAlone(StickyPartitionTest.topic(2, other)));
+    }
+
+    /// Adds a record that counts as 1 KiB, takes its batch as the sender does, and returns its partition.
+    private int sendAlone(TopicMetadata topic) {
+        accumulator.add(topic, OptionalInt.empty(), ProducerRecord.of("t", "v"), 1024, new SendCallback() {
+            @Override
+            public void onAcknowledged(Acknowledgement ack) {}
+
+            @Override
+            public void onFailed(WeirlogException failure) {}
+        });
+        return accumulator.lanes().stream()
+                .flatMap(lane -> lane.takeSendable(System.nanoTime(), true).stream())
+                .findFirst()
+                .orElseThrow()
+                .partition()
+                .partition();
     }
 }

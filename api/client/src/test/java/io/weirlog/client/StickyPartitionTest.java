@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class StickyPartitionTest {
-    private static TopicMetadata topic(int partitions, int... led) {
+    static TopicMetadata topic(int partitions, int... led) {
         var leaders = new HashMap<Integer, LeaderDescription>();
         for (var partition : led) {
             leaders.put(partition, new LeaderDescription(new BrokerId(1), new LeaderEpoch(0), "127.0.0.1:7171"));
