@@ -17,6 +17,7 @@ import io.weirlog.cli.inspect.LogCommand;
 import io.weirlog.cli.inspect.MetadataCommand;
 import io.weirlog.cli.migrate.MigrateCommand;
 import io.weirlog.cli.node.DevCommand;
+import io.weirlog.cli.node.PodCommands;
 import io.weirlog.cli.node.ProbeCommand;
 import io.weirlog.cli.node.QuickstartCommand;
 import io.weirlog.cli.node.ServerCommand;
@@ -42,6 +43,7 @@ final class Subcommands {
             new Entry("dev", DevCommand::new),
             new Entry("server", ServerCommand::withConfigKeys),
             new Entry("probe", ProbeCommand::new),
+            new Entry("kubernetes", PodCommands::new),
             new Entry("topic", TopicCommand::new),
             new Entry("group", GroupCommand::new),
             new Entry("queue", QueueCommand::new),

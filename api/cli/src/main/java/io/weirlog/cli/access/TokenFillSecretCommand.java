@@ -2,9 +2,10 @@ package io.weirlog.cli.access;
 
 import io.weirlog.cli.support.BaseCommand;
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.cli.support.KubernetesApi;
+import io.weirlog.cli.support.KubernetesOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -13,7 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// The chart's job runs this command, because the image has no `kubectl`.
@@ -38,37 +39,13 @@ final class TokenFillSecretCommand extends BaseCommand {
             description = "The secret's namespace. The secrets of that name in further namespaces get the same token.")
     private List<String> namespaces = List.of();
 
-    @Option(
-            names = "--api-host",
-            paramLabel = "HOST",
-            defaultValue = "${env:KUBERNETES_SERVICE_HOST:-}",
-            description = "The API server; default KUBERNETES_SERVICE_HOST.")
-    private String host = "";
-
-    @Option(
-            names = "--api-port",
-            paramLabel = "PORT",
-            defaultValue = "${env:KUBERNETES_SERVICE_PORT:-443}",
-            description = "The API server's port; default KUBERNETES_SERVICE_PORT, or 443.")
-    private int port;
-
-    @Option(
-            names = "--service-account",
-            paramLabel = "FOLDER",
-            description = "The directory with the files token and ca.crt; default: that of the pod.")
-    private Path account = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+    @Mixin
+    private final KubernetesOptions kubernetes = new KubernetesOptions();
 
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
-        if (host.isEmpty()) {
-            throw usageError("the API server is unknown: run this in a pod, or give --api-host");
-        }
-        for (var word : Stream.concat(Stream.of(name), namespaces.stream()).toList()) {
-            if (!word.matches("[a-z0-9][a-z0-9.-]*")) {
-                throw usageError("'" + word + "' is not a valid name in Kubernetes");
-            }
-        }
-        try (var secrets = new KubernetesSecrets(host, port, account)) {
+        try (var secrets = kubernetes.connect(
+                Stream.concat(Stream.of(name), namespaces.stream()).toList())) {
             var token = update(secrets, namespaces.getFirst(), stored -> stored.isEmpty() ? randomToken() : stored);
             for (var namespace : namespaces.subList(1, namespaces.size())) {
                 update(secrets, namespace, _ -> token);
@@ -78,7 +55,7 @@ final class TokenFillSecretCommand extends BaseCommand {
     }
 
     /// Returns the token that the secret holds afterwards. Two jobs at once agree, because only one write succeeds.
-    private String update(KubernetesSecrets secrets, String namespace, UnaryOperator<String> wanted)
+    private String update(KubernetesApi secrets, String namespace, UnaryOperator<String> wanted)
             throws CommandFailed, InterruptedException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             var secret = secrets.read(namespace, name);

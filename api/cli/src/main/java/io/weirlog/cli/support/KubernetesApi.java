@@ -1,11 +1,9 @@
-package io.weirlog.cli.access;
+package io.weirlog.cli.support;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.weirlog.cli.support.CommandFailed;
-import io.weirlog.cli.support.Json;
 import io.weirlog.tls.TlsFileException;
 import io.weirlog.tls.TlsFiles;
 import io.weirlog.tls.TlsKeys;
@@ -23,8 +21,8 @@ import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/// Reads and writes the key `token` of secrets through the API server of Kubernetes, as a service account.
-final class KubernetesSecrets implements AutoCloseable {
+/// Calls the API server of Kubernetes as a service account, for the labels of machines and the key `token` of secrets.
+public final class KubernetesApi implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final URI server;
@@ -32,9 +30,9 @@ final class KubernetesSecrets implements AutoCloseable {
     private final HttpClient client;
 
     /// @param token in Base64, as Kubernetes stores it; empty if the secret has none
-    record Secret(URI uri, String resourceVersion, String token) {}
+    public record Secret(URI uri, String resourceVersion, String token) {}
 
-    KubernetesSecrets(String host, int port, Path account) throws CommandFailed, IOException {
+    KubernetesApi(String host, int port, Path account) throws CommandFailed, IOException {
         authorization = "Bearer " + Files.readString(account.resolve("token")).strip();
         try {
             server = new URI("https", null, host, port, "/", null, null);
@@ -51,7 +49,17 @@ final class KubernetesSecrets implements AutoCloseable {
         }
     }
 
-    Secret read(String namespace, String name) throws CommandFailed, InterruptedException {
+    /// Returns the empty string if the machine has no such label.
+    public String nodeLabel(String name, String label) throws CommandFailed, InterruptedException {
+        var answer = send(HttpRequest.newBuilder(server.resolve("api/v1/nodes/" + name)));
+        if (answer.statusCode() != HttpURLConnection.HTTP_OK
+                || !field(answer, "metadata", "name").equals(name)) {
+            throw failure(answer);
+        }
+        return field(answer, "metadata", "labels", label);
+    }
+
+    public Secret read(String namespace, String name) throws CommandFailed, InterruptedException {
         var uri = server.resolve("api/v1/namespaces/" + namespace + "/secrets/" + name);
         var answer = send(HttpRequest.newBuilder(uri));
         var version = field(answer, "metadata", "resourceVersion");
@@ -62,7 +70,7 @@ final class KubernetesSecrets implements AutoCloseable {
     }
 
     /// Returns false, and changes nothing, if the secret has changed since it was read.
-    boolean replaceToken(Secret secret, String token) throws CommandFailed, InterruptedException {
+    public boolean replaceToken(Secret secret, String token) throws CommandFailed, InterruptedException {
         var patch = Json.object("metadata", Json.object("resourceVersion", secret.resourceVersion()));
         patch.add("data", Json.object("token", token));
         var answer = send(HttpRequest.newBuilder(secret.uri())

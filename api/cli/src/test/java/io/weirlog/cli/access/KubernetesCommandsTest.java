@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `weirlog token fill-secret` against a stand-in for the API server of Kubernetes.
+/// `weirlog token fill-secret` and `weirlog kubernetes zone` against a stand-in for the API server of Kubernetes.
 @Tag("long")
-class TokenFillSecretTest {
+class KubernetesCommandsTest {
     /// The token of the secret `metrics` in each namespace that the account may use.
     private final Map<String, String> tokens = new ConcurrentHashMap<>(Map.of("home", "", "copy", "c3RhbGU="));
 
@@ -47,6 +47,8 @@ class TokenFillSecretTest {
         server.setHttpsConfigurator(new HttpsConfigurator(
                 TestHttps.context(TestAuthority.in(account).node())));
         server.createContext("/", this::handle);
+        server.createContext("/api/v1/nodes/m1", exchange -> answer(exchange, 200, """
+                {"metadata": {"name": "m1", "labels": {"topology.kubernetes.io/zone": "west-a"}}}"""));
         server.start();
     }
 
@@ -94,15 +96,24 @@ class TokenFillSecretTest {
     }
 
     private Console fill(String copy) {
-        return Console.run(
-                "token",
-                "fill-secret",
-                "metrics",
-                "home",
-                copy,
-                "--api-host=127.0.0.1",
-                "--api-port=" + server.getAddress().getPort(),
-                "--service-account=" + account);
+        return run("token fill-secret metrics home " + copy);
+    }
+
+    private Console run(String line) {
+        return Console.run((line + " --api-host=127.0.0.1 --api-port="
+                        + server.getAddress().getPort() + " --service-account=" + account)
+                .split(" ", -1));
+    }
+
+    @Test
+    void looksTheZoneUp() {
+        assertEquals(new Console(0, "west-a\n", ""), run("kubernetes zone m1"));
+        assertEquals(
+                new Console(0, "\n", "weirlog: the machine m1 has no label rack, so the broker gets no rack\n"),
+                run("kubernetes zone m1 --label rack"));
+        assertEquals(
+                Console.failure(1, "Kubernetes answered GET /api/v1/nodes/m2 with 403 Forbidden"),
+                run("kubernetes zone m2"));
     }
 
     @Test
