@@ -30,8 +30,22 @@ public final class Controllers {
 
     /// @throws WeirlogException `METADATA_UNAVAILABLE`
     public ControllersDescription describe() {
-        return description(calls.call(
-                QuorumServiceGrpc.getDescribeQuorumMethod(), DescribeQuorumRequest.getDefaultInstance(), timeout));
+        return description(quorum());
+    }
+
+    /// Returns the controllers that do not answer the active one, or are far behind. Empty if none is active.
+    ///
+    /// @throws WeirlogException `METADATA_UNAVAILABLE`
+    public List<BrokerId> outOfSync() {
+        return quorum().getControllersList().stream()
+                .filter(controller -> controller.hasInSync() && !controller.getInSync())
+                .map(controller -> new BrokerId(controller.getNodeId()))
+                .toList();
+    }
+
+    private DescribeQuorumResponse quorum() {
+        return calls.call(
+                QuorumServiceGrpc.getDescribeQuorumMethod(), DescribeQuorumRequest.getDefaultInstance(), timeout);
     }
 
     /// Adds a node as a voter. The node must already be running and waiting to join.

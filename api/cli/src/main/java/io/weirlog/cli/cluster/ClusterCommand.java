@@ -1,5 +1,6 @@
 package io.weirlog.cli.cluster;
 
+import io.weirlog.cli.change.CheckChangeCommand;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -8,6 +9,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ClusterInfoCommand.class,
             ClusterHealthCommand.class,
+            CheckChangeCommand.class,
             ClusterRebalanceCommand.class,
             ClusterUpgradeCommand.class
         })

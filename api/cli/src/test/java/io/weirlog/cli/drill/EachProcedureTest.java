@@ -30,6 +30,7 @@ class EachProcedureTest {
             "disks.md#scrubbing",
             "disks.md#recovery",
             "operations.md#measuring-a-cluster",
+            "operations.md#checking-a-change", // CheckChangeTest
             "operations.md#moving-partitions",
             "operations.md#health",
             "operations.md#logs",
