@@ -114,7 +114,12 @@ public final class Run implements AutoCloseable {
 
     /// Waits for a line.
     public String line(Predicate<String> condition) throws InterruptedException {
-        var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
+        return line(condition, DEADLINE_SECONDS);
+    }
+
+    /// The same for a line that may take longer.
+    public String line(Predicate<String> condition, long seconds) throws InterruptedException {
+        var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         synchronized (lines) {
             for (var seen = 0; ; ) {
                 for (; seen < lines.size(); seen++) {

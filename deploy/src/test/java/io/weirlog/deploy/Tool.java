@@ -38,6 +38,10 @@ public enum Tool {
     PODMAN(
             "podman with iptables, and the right to make containers (root)",
             "PATH=$PATH:/usr/sbin:/sbin; command -v podman && command -v iptables && test -w /etc"),
+    KUBERNETES(
+            "a Kubernetes node (root, cgroup v1 and deploy/kubernetes/tools), or CHART_TEST_KUBECONFIG",
+            "test -n \"$CHART_TEST_KUBECONFIG$CHART_TEST_NODE\""
+                    + " || { test -e .ci/target/kubernetes/complete && deploy/kubernetes/usable; }"),
     RELEASED_VERSION(
             "git and the history of this repository",
             "git cat-file -e " + Released.V0_1_0.commit() + " && git cat-file -e " + Released.LATEST.commit()),
@@ -64,8 +68,8 @@ public enum Tool {
         this.probe = probe;
     }
 
-    /// Whether it can be installed. A container may have no loop devices, whatever is installed in it.
+    /// Whether it can be installed. A container may have no loop devices or cgroups, whatever is installed in it.
     boolean isInstallable() {
-        return this != LOOP_DEVICES;
+        return this != LOOP_DEVICES && this != KUBERNETES;
     }
 }

@@ -6,11 +6,11 @@ import io.weirlog.deploy.Run;
 import java.nio.file.Path;
 
 /// The image as `deploy/image/build` makes it.
-final class BuiltImage {
+public final class BuiltImage {
     /// What it is called once it is loaded.
-    static final String NAME = "weirlog:" + Settings.version();
+    public static final String NAME = "weirlog:" + Settings.version();
 
-    final Path archive;
+    public final Path archive;
     final String said;
 
     private BuiltImage(Path archive, String said) {
@@ -19,7 +19,7 @@ final class BuiltImage {
     }
 
     /// The image where `deploy/image/build` puts it by itself. It is made once for all tests of a build.
-    static BuiltImage get() throws InterruptedException {
+    public static BuiltImage get() throws InterruptedException {
         var archive = Repository.ROOT.resolve("deploy/target/image/weirlog-" + Settings.version() + ".oci.tar");
         var said = Bundle.makeOnce("image", () -> Bundle.script("deploy/image/build", archive));
         return new BuiltImage(archive, said.getLast());

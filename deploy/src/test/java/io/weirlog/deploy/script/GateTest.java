@@ -77,6 +77,18 @@ class GateTest extends StandIns {
     }
 
     @Test
+    void aChangedChartOrImageIsTriedOnKubernetesFirstAndOnce() throws Exception {
+        checkout.testClass("deploy", "HelmUpgradeTest", "long");
+        assertEquals(List.of(), checkout.run(".ci/long-order chart 2>/dev/null").success());
+        checkout.write("changed", "deploy/image/rootfs");
+        assertEnds(0, ".ci/long-order chart", "HelmUpgradeTest");
+        checkout.write("changed", "deploy/helm/weirlog/values.yaml");
+        assertEnds(0, ".ci/run", "on Kubernetes", "8 of 8 classes passed");
+        var classes = begun().stream().filter(name -> name.endsWith("Test")).toList();
+        assertEquals(0, classes.lastIndexOf("HelmUpgradeTest"));
+    }
+
+    @Test
     void itsStepsCanReadAnInputThatWasClosed() throws Exception {
         checkout.program(".ci/without-tools", "cat && echo 'the input is empty'; exit 1");
         assertEnds(1, "bash .ci/run <&-", "the input is empty");
