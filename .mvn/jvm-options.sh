@@ -22,6 +22,38 @@ weirlog_is_typed() {
     [ "$3" = $$ ] && [ "$4" != $$ ]
 }
 
+# Adds a collector ($1) and a limit of the heap ($2) to the options, and a minimum. The JVM refuses two collectors, and
+# sizes that contradict each other, so the user's choices replace these.
+weirlog_memory_options() {
+    weirlog_collector=$1 weirlog_heap_max=$2
+    # The initial heap is otherwise a 64th of the memory. In a small container the cache's objects would not fit.
+    weirlog_heap_min=-XX:MinHeapSize=32m
+    for weirlog_option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${WEIRLOG_JAVA_OPTS:-}; do
+        case $weirlog_option in
+        -XX:+UseG1GC | -XX:+UseParallelGC | -XX:+UseZGC | -XX:+UseShenandoahGC) weirlog_collector= ;;
+        -Xms* | -XX:InitialHeapSize=* | -XX:MinHeapSize=*) weirlog_heap_min='' weirlog_heap_max= ;;
+        -Xmn* | -XX:*NewSize=* | -XX:NewRatio=* | -Xmx[123][0-9][mM]) weirlog_heap_min= ;;
+        esac
+    done
+    options="$options $weirlog_collector $weirlog_heap_max $weirlog_heap_min"
+}
+
+# Succeeds if the JVM $1 can start with the cache $2 and the class path $3. The JVM ignores a cache that it cannot use,
+# but ends if the initial heap has no room for the cache's objects. So a heap that the user has sized is tried first,
+# without the other options: those may start agents or write files.
+weirlog_cache_fits() {
+    [ -r "$2" ] || return 1
+    [ -z "$weirlog_heap_min" ] || return 0
+    set -- "$1" "-XX:AOTCache=$2" -cp "$3"
+    for weirlog_option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $options ${WEIRLOG_JAVA_OPTS:-}; do
+        case $weirlog_option in
+        -Xm[snx]* | -XX:*HeapSize=* | -XX:*NewSize=* | -XX:NewRatio=* | -XX:*RAM* | -XX:?Use*GC) set -- "$@" "$weirlog_option" ;;
+        esac
+    done
+    # shellcheck disable=SC2086
+    JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' "$@" $common_options -version >/dev/null 2>&1
+}
+
 # shellcheck disable=SC2034  # Used by those who source this.
 weirlog_jvm_options() { # sets common_options, the same for all commands, and options
     common_options='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
@@ -40,9 +72,10 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
         options='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000'
         # Netty would take a stack trace for one buffer in 128.
         options="$options -Dio.netty.leakDetection.level=disabled"
+        weirlog_memory_options '' ''
         ;;
-    produce | consume) options='-XX:+UseSerialGC -Xmx512m' ;;
-    *) options='-XX:+UseSerialGC -Xmx128m -XX:TieredStopAtLevel=1' ;;
+    produce | consume) options='' && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
+    *) options=-XX:TieredStopAtLevel=1 && weirlog_memory_options -XX:+UseSerialGC -Xmx128m ;;
     esac
     # Without a locale, as in cron or a container, the JVM would read arguments as ASCII and change all other characters.
     case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in

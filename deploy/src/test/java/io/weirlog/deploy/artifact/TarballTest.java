@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The archive runs where it is unpacked, with no Java on the machine, and installs itself.
 @Timeout(600)
@@ -109,6 +111,23 @@ class TarballTest {
         try (var run = Run.of(builder)) {
             assertEquals(List.of("weirlog " + Settings.version()), run.success());
         }
+    }
+
+    /// With `AOTMode=on` the JVM also fails if it cannot use the cache.
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "WEIRLOG_JAVA_OPTS=-XX:MaxRAM=256m -XX:+UseSerialGC -XX:AOTMode=on",
+        "WEIRLOG_JAVA_OPTS=-XX:MaxRAM=512m -XX:+UseSerialGC -Xmx200m -XX:AOTMode=on",
+        "WEIRLOG_JAVA_OPTS=-Xms512m -XX:AOTMode=on",
+        "WEIRLOG_JAVA_OPTS=-XX:+UseG1GC -XX:AOTMode=on",
+        "WEIRLOG_JAVA_OPTS=-XX:+UseSerialGC -Xms8m",
+        "WEIRLOG_JAVA_OPTS=-XX:+UseSerialGC -Xms32m -Xmn28m",
+        "JAVA_TOOL_OPTIONS=-XX:+UseParallelGC -Xms256m"
+    })
+    void nodesAndCommandsStartWithAnyHeapAndCollector(String variable) throws Exception {
+        var weirlog = "env '" + variable + "' '" + home.resolve("bin/weirlog") + "'";
+        assertEquals("weirlog " + Settings.version(), run(weirlog + " --version").getLast());
+        run(weirlog + " server --help");
     }
 
     /// A node on ports that are free, with nothing in its environment but this.
