@@ -9,12 +9,23 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/// Copies jars to `BUNDLE/lib` without compression and without native libraries: `java Repack.java JARS BUNDLE KIND`.
-/// The native libraries whose paths contain the pattern `KIND` go to `BUNDLE/native`.
+/// Copies jars to `BUNDLE/lib` without compression, unused parts and native libraries:
+/// `java Repack.java JARS BUNDLE KIND`. The native libraries whose paths contain the pattern `KIND` go to
+/// `BUNDLE/native`.
 ///
 /// The tarball and the image compress such jars by a third better, because they compress them as a whole.
 final class Repack {
     private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|dylib|jnilib|a)");
+
+    /// Nothing loads these parts of the libraries: the messages of Google's other APIs, two services of gRPC that nodes
+    /// do not offer, Netty's codecs for other protocols in Ratis, and the sources of messages and scripts.
+    private static final Pattern UNUSED = Pattern.compile(String.join("|",
+            "com/google/(api|apps|cloud|geo|logging|longrunning|shopping|type)/.*",
+            "io/grpc/(channelz|binarylog)/.*",
+            "org/apache/ratis/thirdparty/io/netty/handler/codec/(rtsp|spdy)/.*",
+            "(google|grpc)/.*\\.proto",
+            "META-INF/resources/webjars/.*\\.(map|ts)"));
+
     private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     public static void main(String[] arguments) throws IOException {
@@ -31,6 +42,9 @@ final class Repack {
                 var out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
             for (var entry : Collections.list(in.entries())) {
                 var path = entry.getName();
+                if (UNUSED.matcher(path).matches()) {
+                    continue;
+                }
                 try (var content = in.getInputStream(entry)) {
                     if (!NATIVE.matcher(path).matches()) {
                         out.putNextEntry(stored(entry));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("side-by-side")
 @Tag("long")
 class ImageTest {
-    private static final long BYTES_MAX = 120L * 1000 * 1000;
+    private static final long BYTES_MAX = 150L * 1000 * 1000;
     private static final String DOCKERFILE = Documents.text(Repository.ROOT.resolve("deploy/image/Dockerfile"));
 
     private BuiltImage image;

@@ -115,18 +115,20 @@ class TarballTest {
 
     /// With `AOTMode=on` the JVM also fails if it cannot use the cache.
     @ParameterizedTest
-    @ValueSource(strings = {
-        "WEIRLOG_JAVA_OPTS=-XX:MaxRAM=256m -XX:+UseSerialGC -XX:AOTMode=on",
-        "WEIRLOG_JAVA_OPTS=-XX:MaxRAM=512m -XX:+UseSerialGC -Xmx200m -XX:AOTMode=on",
-        "WEIRLOG_JAVA_OPTS=-Xms512m -XX:AOTMode=on",
-        "WEIRLOG_JAVA_OPTS=-XX:+UseG1GC -XX:AOTMode=on",
-        "WEIRLOG_JAVA_OPTS=-XX:+UseSerialGC -Xms8m",
-        "WEIRLOG_JAVA_OPTS=-XX:+UseSerialGC -Xms32m -Xmn28m",
-        "JAVA_TOOL_OPTIONS=-XX:+UseParallelGC -Xms256m"
-    })
+    @ValueSource(
+            strings = {
+                "WEIRLOG_JAVA_OPTS=-XX:MaxRAM=256m -XX:+UseSerialGC -XX:AOTMode=on",
+                "WEIRLOG_JAVA_OPTS=-XX:MaxRAM=512m -XX:+UseSerialGC -Xmx200m -XX:AOTMode=on",
+                "WEIRLOG_JAVA_OPTS=-Xms512m -XX:AOTMode=on",
+                "WEIRLOG_JAVA_OPTS=-XX:+UseG1GC -XX:AOTMode=on",
+                "WEIRLOG_JAVA_OPTS=-XX:+UseSerialGC -Xms8m",
+                "WEIRLOG_JAVA_OPTS=-XX:+UseSerialGC -Xms32m -Xmn28m",
+                "JAVA_TOOL_OPTIONS=-XX:+UseParallelGC -Xms256m"
+            })
     void nodesAndCommandsStartWithAnyHeapAndCollector(String variable) throws Exception {
         var weirlog = "env '" + variable + "' '" + home.resolve("bin/weirlog") + "'";
-        assertEquals("weirlog " + Settings.version(), run(weirlog + " --version").getLast());
+        assertEquals(
+                "weirlog " + Settings.version(), run(weirlog + " --version").getLast());
         run(weirlog + " server --help");
     }
 

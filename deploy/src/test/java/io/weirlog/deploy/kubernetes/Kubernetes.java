@@ -30,7 +30,8 @@ final class Kubernetes {
         var config = System.getenv().getOrDefault("CHART_TEST_KUBECONFIG", "");
         if (!config.isEmpty()) {
             var named = new Kubernetes(null, "env", "KUBECONFIG=" + Repository.ROOT.resolve(config));
-            // Without a current context, kubectl and Helm would try a default address. This command only reads the file.
+            // Without a current context, kubectl and Helm would try a default address. This command only reads the
+            // file.
             named.run("kubectl config view --minify");
             return named;
         }
@@ -53,7 +54,8 @@ final class Kubernetes {
                 .directory(Repository.ROOT.toFile()));
         // Nothing of Weirlog has run yet, so a failure is the machine's.
         assumeTrue(
-                keeper.line(line -> line.matches("node: (ready|failed)"), COMMAND_SECONDS).endsWith("ready"),
+                keeper.line(line -> line.matches("node: (ready|failed)"), COMMAND_SECONDS)
+                        .endsWith("ready"),
                 () -> "this machine cannot run a Kubernetes node:\n" + keeper.output());
         return new Kubernetes(keeper, INSIDE, state.toString());
     }
@@ -75,7 +77,8 @@ final class Kubernetes {
             var files = released.files();
             var archive = files.resolve("deploy/target/image/weirlog-" + released.version() + ".oci.tar");
             if (!Files.exists(archive)) {
-                try (var build = Run.of(new ProcessBuilder(files.resolve("deploy/image/build").toString()))) {
+                try (var build = Run.of(
+                        new ProcessBuilder(files.resolve("deploy/image/build").toString()))) {
                     build.success(COMMAND_SECONDS);
                 }
             }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -72,7 +72,8 @@ public final class LoadProgram {
     /// The load has a user of its own, because tests replace the super user's token.
     private static void prepare() throws IOException {
         var hasLogins = Files.exists(ADMIN_TOKEN);
-        try (var client = (hasLogins ? builder().token(Files.readString(ADMIN_TOKEN).strip()) : builder()).build()) {
+        try (var client =
+                (hasLogins ? builder().token(Files.readString(ADMIN_TOKEN).strip()) : builder()).build()) {
             if (hasLogins) {
                 var access = client.admin().access();
                 access.createUser(USER, PASSWORD.toCharArray());
@@ -99,8 +100,10 @@ public final class LoadProgram {
         if (Files.exists(ADMIN_TOKEN)) {
             protocol = "SASL_" + protocol;
             settings.put("sasl.mechanism", "SCRAM-SHA-256");
-            settings.put("sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required"
-                    + " username=\"" + USER + "\" password=\"" + PASSWORD + "\";");
+            settings.put(
+                    "sasl.jaas.config",
+                    "org.apache.kafka.common.security.scram.ScramLoginModule required" + " username=\"" + USER
+                            + "\" password=\"" + PASSWORD + "\";");
         }
         settings.put("security.protocol", protocol);
         return settings;
@@ -126,7 +129,8 @@ public final class LoadProgram {
                 readOverKafka();
             }
             if (request != null) {
-                System.out.printf("answer %d: %d records on each protocol, longest wait %d ms%n",
+                System.out.printf(
+                        "answer %d: %d records on each protocol, longest wait %d ms%n",
                         ++answers, rounds * PARTITIONS, TimeUnit.NANOSECONDS.toMillis(roundNanosMax));
             }
         }
@@ -149,18 +153,31 @@ public final class LoadProgram {
 
     private void readOverGrpc() {
         var read = new int[PARTITIONS];
-        try (var consumer = client.consumer(ConsumerOptions.builder().topic(GRPC).start(StartAt.earliest()).build())) {
-            pollToEnd(GRPC, read, () -> consumer.poll(Duration.ofSeconds(1))
-                    .forEach(record -> check(GRPC, read, record.partition(), record.valueText().orElse(""))));
+        try (var consumer = client.consumer(
+                ConsumerOptions.builder().topic(GRPC).start(StartAt.earliest()).build())) {
+            pollToEnd(
+                    GRPC,
+                    read,
+                    () -> consumer.poll(Duration.ofSeconds(1))
+                            .forEach(record -> check(
+                                    GRPC,
+                                    read,
+                                    record.partition(),
+                                    record.valueText().orElse(""))));
         }
     }
 
     private void readOverKafka() {
         var read = new int[PARTITIONS];
         try (var consumer = new KafkaConsumer<>(kafkaSettings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.assign(IntStream.range(0, PARTITIONS).mapToObj(index -> new TopicPartition(KAFKA, index)).toList());
-            pollToEnd(KAFKA, read, () -> consumer.poll(Duration.ofSeconds(1))
-                    .forEach(record -> check(KAFKA, read, record.partition(), record.value())));
+            consumer.assign(IntStream.range(0, PARTITIONS)
+                    .mapToObj(index -> new TopicPartition(KAFKA, index))
+                    .toList());
+            pollToEnd(
+                    KAFKA,
+                    read,
+                    () -> consumer.poll(Duration.ofSeconds(1))
+                            .forEach(record -> check(KAFKA, read, record.partition(), record.value())));
         }
     }
 

@@ -99,7 +99,8 @@ final class Release {
 
     /// The number of the revision that is deployed.
     String revision() throws InterruptedException {
-        return sh("kubectl get secrets -l owner=helm,status=deployed -o jsonpath='{.items[0].metadata.labels.version}'");
+        return sh(
+                "kubectl get secrets -l owner=helm,status=deployed -o jsonpath='{.items[0].metadata.labels.version}'");
     }
 
     /// A text that changes when a node's pod is replaced or told to stop.
@@ -111,7 +112,8 @@ final class Release {
     /// Creates the nodes' certificate as the manual does, and returns the options that use it.
     String withTls(Path folder) throws InterruptedException {
         var tls = folder.resolve("tls");
-        var names = "weirlog,weirlog.%1$s.svc.cluster.local,*.weirlog-nodes.%1$s.svc.cluster.local".formatted(namespace);
+        var names =
+                "weirlog,weirlog.%1$s.svc.cluster.local,*.weirlog-nodes.%1$s.svc.cluster.local".formatted(namespace);
         Command.run("tls", "init", tls.toString(), "--node", names).success();
         sh("cd '" + tls + "'; kubectl create secret generic weirlog-tls"
                 + " --from-file=tls.crt=weirlog.crt --from-file=tls.key=weirlog.key --from-file=ca.crt");
