@@ -13,3 +13,12 @@ antiAffinity: hard
 
 networkPolicy:
   enabled: true
+
+# New topics acknowledge a record only when two replicas have it. Existing topics keep their setting.
+config:
+  topic.defaults.min.insync.replicas: 2
+
+# Below Kubernetes 1.35 a new installation creates a ClusterRole to look zones up. Set false if you may not create one.
+rack:
+  lookup:
+    enabled: auto

@@ -30,6 +30,8 @@ controllers:
   # false: the first brokers are controllers too. true: controllers are pods of their own. For the first installation only.
   separate: false
   # The rest is for separate ones.
+  # The brokers' javaOpts unless given.
+  javaOpts: ""
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 512Mi}
@@ -69,8 +71,13 @@ archive:
 # Those that tell nodes apart, and ports, are set by the chart. `weirlog server --help` names them all.
 config: {}
 
-# More options for the JVM. Its heap is a quarter of the memory limit unless -Xmx or -XX:MaxRAMPercentage says otherwise.
+# More options for the node's JVM; commands in the pod do not get them. The heap is a quarter of the memory limit unless
+# -Xmx or -XX:MaxRAMPercentage says otherwise.
 javaOpts: ""
+
+tmp:
+  # Kubernetes evicts a pod that writes more to /tmp. A heap dump can be as large as the heap.
+  sizeLimit: 1Gi
 
 # Ports inside the cluster.
 listeners:
@@ -102,6 +109,8 @@ external:
   trafficPolicy: ""
   annotations: {}
   loadBalancerSourceRanges: []
+  # true silences the warning about outside addresses without logins or source ranges, those for Kafka too.
+  allowAnyone: false
 
 # A port for clients that speak Kafka's protocol: see docs/kafka.md. Inside the cluster they start at the Service for clients
 # and go to each broker by the name of its pod.
@@ -175,10 +184,40 @@ rack:
   # Kubernetes 1.35 and newer (1.33 with the feature gate PodTopologyLabelsAdmission) puts this label of the machine on
   # the pod. Where it does not, brokers have no rack.
   label: topology.kubernetes.io/zone
-  # For older ones: an init container asks the API for the label. The image must have kubectl and sh.
+  # For older ones: an init container asks the API for the label, which takes a ClusterRole.
   lookup:
+    # true, false, or auto: in new installations on a Kubernetes that needs it.
     enabled: false
+    # Weirlog's own unless given. Another image must have kubectl and sh.
     image: ""
+
+# A job judges each upgrade and rollback before a pod stops: see docs/kubernetes.md.
+check:
+  enabled: true
+  # The job waits this long for nodes that are down or behind.
+  waitSeconds: 30
+  # The limit for the whole job, including the pull of the image. Keep it below Helm's --timeout.
+  timeoutSeconds: 240
+
+# For the pods of jobs and of `helm test`. Unless given, the first four are those of the brokers.
+hooks:
+  nodeSelector: {}
+  tolerations: []
+  # Only nodeAffinity is inherited.
+  affinity: {}
+  podAnnotations: {}
+  # Unless given: requests of 100m and 256Mi, and a limit of 768Mi.
+  resources: {}
+
+updateStrategy:
+  # With OnDelete a pod changes only when you delete it.
+  type: RollingUpdate
+  # Pods with a lower number keep their revision.
+  partition: 0
+
+maintenance:
+  # These pods, such as weirlog-0, start with their volumes and without a node. A change restarts no pod.
+  pods: []
 
 # What happens before a broker stops.
 drain:
@@ -204,7 +243,7 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # The rights of rack.lookup to read the labels of machines, and of the job that fills the secret NAME-metrics.
+  # The rights of rack.lookup to read the labels of machines, and of the jobs that draw tokens for `helm template`.
   create: true
 
 networkPolicy:
@@ -252,8 +291,7 @@ auth:
   enabled: false
   # observe: everything is allowed, and what would be refused is recorded. The step before `on` in a cluster that runs.
   mode: "on"
-  # Secrets of your own, each with its token under the key `token`. Tools that only render the chart, such as Argo CD,
-  # need the first: otherwise each rendering has new tokens.
+  # Secrets of your own, each with its token under the key `token`.
   existingSecret: ""
   existingMetricsSecret: ""
 

@@ -2,6 +2,10 @@
 # Gives the pod its place in the cluster, by its number, and becomes the node.
 set -eu
 
+# The check of a change passes arguments, and is never held. Kubernetes restarts the container when a hold ends.
+hold=${0%/*}-release/hold-$POD_NAME
+[ $# -gt 0 ] || [ ! -e "$hold" ] || exec weirlog kubernetes hold --port "$HOLD_PORT" "$hold"
+
 number=${POD_NAME##*-}
 WEIRLOG_NODE_ID=$((FIRST_NODE_ID + number))
 if [ "$KIND" = controller ]; then
@@ -30,4 +34,6 @@ if [ -n "${NODE_TLS_CA:-}" ]; then
     # With tls.mode=allow only the node gets the files: other nodes may have no TLS, so commands in the pod use none.
     export WEIRLOG_TLS_CA="$NODE_TLS_CA" WEIRLOG_TLS_CERTIFICATE=/etc/weirlog-tls/tls.crt WEIRLOG_TLS_KEY=/etc/weirlog-tls/tls.key
 fi
-exec weirlog server --config "${CONFIG_FILE:-/etc/weirlog/weirlog.yaml}"
+# Commands in the pod have their own heap and collector, which the node's options would contradict.
+[ -z "${NODE_JAVA_OPTS:-}" ] || export WEIRLOG_JAVA_OPTS="${WEIRLOG_JAVA_OPTS:-$NODE_JAVA_OPTS}"
+exec weirlog server --config "${CONFIG_FILE:-/etc/weirlog/weirlog.yaml}" "$@"

@@ -3,18 +3,31 @@ The pod of a command that is a client of the cluster. Given:
   root      the chart's own context
   name      of the container
   command   a list
-  env       variables besides those that every client needs
+  env       variables besides those that every client needs, by name
+  variables further variables, as a list in the form of Kubernetes
+  files     only for the check. It gets any certificate and token that exist, since the running revision may need them
   serviceAccount  only for a client of Kubernetes, which gets no certificate or token of the cluster
 */}}
 {{- define "weirlog.clientPod" -}}
 {{- $values := .root.Values -}}
-{{- $tls := and (not .serviceAccount) (include "weirlog.commandsUseTls" .root) -}}
+{{- $tls := and (not .serviceAccount) (or .files (include "weirlog.commandsUseTls" .root)) -}}
+{{- $hooks := default dict $values.hooks -}}
 restartPolicy: Never
-{{- with .serviceAccount }}
+{{- /* An account of the user may carry pull secrets. The chart's own may not exist yet. */}}
+{{- with .serviceAccount | default (ternary "" $values.serviceAccount.name $values.serviceAccount.create) }}
 serviceAccountName: {{ . }}
 {{- end }}
 automountServiceAccountToken: {{ not (empty .serviceAccount) }}
 enableServiceLinks: false
+{{- with default $values.nodeSelector $hooks.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with default $values.tolerations $hooks.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- with default (pick (default dict $values.affinity) "nodeAffinity") $hooks.affinity }}
+affinity: {{ toJson . }}
+{{- end }}
 {{- with $values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -35,19 +48,29 @@ containers:
       - name: {{ $name }}
         value: {{ $value | quote }}
       {{- end }}
+      {{- with .variables }}
+      {{- toYaml . | nindent 6 }}
+      {{- end }}
       {{- if $tls }}
       {{- include "weirlog.tlsEnv" .root | nindent 6 }}
       {{- end }}
-      {{- if and (not .serviceAccount) (include "weirlog.auth" .root | fromJson).enabled }}
+      {{- if and (not .serviceAccount) (or .files (include "weirlog.auth" .root | fromJson).enabled) }}
       {{- include "weirlog.authEnv" .root | nindent 6 }}
       {{- end }}
     resources:
+      {{- with $hooks.resources }}
+      {{- toYaml . | nindent 6 }}
+      {{- else }}
       requests: {cpu: 100m, memory: 256Mi}
       limits: {memory: 768Mi}
+      {{- end }}
     securityContext:
       {{- toYaml $values.containerSecurityContext | nindent 6 }}
     volumeMounts:
       - {name: tmp, mountPath: /tmp}
+      {{- if .files }}
+      {{- include "weirlog.fileMounts" . | nindent 6 }}
+      {{- end }}
       {{- if $tls }}
       {{- include "weirlog.tlsMounts" .root | nindent 6 }}
       {{- end }}
@@ -55,8 +78,11 @@ volumes:
   - name: tmp
     emptyDir:
       sizeLimit: 64Mi
+  {{- if .files }}
+  {{- include "weirlog.fileVolumes" . | nindent 2 }}
+  {{- end }}
   {{- if $tls }}
-  {{- include "weirlog.tlsVolumes" .root | nindent 2 }}
+  {{- include "weirlog.tlsVolumes" (dict "root" .root "optional" .files) | nindent 2 }}
   {{- end }}
 {{- end -}}
 
@@ -67,4 +93,25 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- with .Values.commonLabels }}
 {{ toYaml . }}
 {{- end }}
+{{- end -}}
+
+{{- define "weirlog.clientAnnotations" -}}
+{{- (default dict .Values.hooks).podAnnotations | default .Values.podAnnotations | default dict | toYaml -}}
+{{- end -}}
+
+{{/* The pod template of a job. Given: the same as weirlog.clientPod. */}}
+{{- define "weirlog.jobTemplate" -}}
+{{- /* The proxy of a service mesh would keep the job from ending, so only hooks.podAnnotations can ask for one. */ -}}
+{{- $noProxy := dict "sidecar.istio.io/inject" "false" "linkerd.io/inject" "disabled" -}}
+{{- $own := (default dict .root.Values.hooks).podAnnotations | default dict -}}
+metadata:
+  labels:
+    {{- include "weirlog.clientLabels" .root | nindent 4 }}
+  annotations:
+    {{- merge dict $own $noProxy (include "weirlog.clientAnnotations" .root | fromYaml) | toYaml | nindent 4 }}
+    {{- with .files }}
+    {{- include "weirlog.fileAnnotations" . | nindent 4 }}
+    {{- end }}
+spec:
+  {{- include "weirlog.clientPod" . | nindent 2 }}
 {{- end -}}

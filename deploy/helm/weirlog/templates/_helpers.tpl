@@ -128,10 +128,28 @@ ipFamilies: {{ toJson . }}
 {{- end -}}
 {{- end -}}
 {{- include "weirlog.checkKafka" . -}}
-{{- if and .Values.rack.lookup.enabled (not .Values.rack.lookup.image) -}}
-{{- fail "rack.lookup.enabled needs rack.lookup.image, an image with kubectl and sh" -}}
+{{- if and (include "weirlog.looksUpRack" .) (not .Values.rack.lookup.image) (include "weirlog.isImageBefore04" .) -}}
+{{- fail "before Weirlog 0.4, rack.lookup.enabled needs rack.lookup.image, an image with kubectl and sh" -}}
 {{- end -}}
+{{- include "weirlog.checkMaintenance" . -}}
 {{- include "weirlog.checkSecurity" . -}}
+{{- end -}}
+
+{{- define "weirlog.checkMaintenance" -}}
+{{- $pods := list -}}
+{{- range until (int .Values.replicas) -}}
+{{- $pods = append $pods (printf "%s-%d" (include "weirlog.fullname" $) .) -}}
+{{- end -}}
+{{- range until (ternary (int .Values.controllers.replicas) 0 .Values.controllers.separate) -}}
+{{- $pods = append $pods (printf "%s-controller-%d" (include "weirlog.fullname" $) .) -}}
+{{- end -}}
+{{- range (default dict .Values.maintenance).pods | default list | compact -}}
+{{- if not (has . $pods) -}}
+{{- fail (printf "maintenance.pods names %s, but the pods are %s" . (join ", " $pods)) -}}
+{{- else if include "weirlog.isImageBefore04" $ -}}
+{{- fail "maintenance.pods needs Weirlog 0.4 or newer" -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "weirlog.checkKafka" -}}
@@ -163,70 +181,6 @@ ipFamilies: {{ toJson . }}
 {{- end -}}
 {{- end -}}
 
-{{/*
-What cannot be changed where a release runs: its nodes would begin another cluster, or not start. `helm template` sees no
-cluster, so the nodes refuse it too.
-*/}}
-{{- define "weirlog.checkRunning" -}}
-{{- $running := lookup "v1" "ConfigMap" .Release.Namespace (include "weirlog.fullname" .) -}}
-{{- if $running -}}
-{{- $before := index $running.data "weirlog.yaml" | fromYaml -}}
-{{- $after := index (include "weirlog.files" . | fromYaml) "weirlog.yaml" | fromYaml -}}
-{{- if ne (index $before "cluster.id") (index $after "cluster.id") -}}
-{{- fail (printf "clusterId is %s where this release runs, and its data belong to it: set it back" (index $before "cluster.id")) -}}
-{{- end -}}
-{{- if ne (int (index $before "raft.port")) (int (index $after "raft.port")) -}}
-{{- fail (printf "listeners.raft.port is %d where this release runs, and controllers keep their addresses: set it back" (int (index $before "raft.port"))) -}}
-{{- end -}}
-{{- $first := index $before "controller.quorum" | splitList "," | first -}}
-{{- if ne $first (index $after "controller.quorum" | splitList "," | first) -}}
-{{- fail (printf "the metadata are kept by %s and others, who keep their names: controllers.separate and clusterDomain cannot be changed where a release runs. Set them back, or install a second release and move the data" $first) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-
-{{/*
-What runs of a StatefulSet now; nothing where Helm only renders. Given: root, name.
-*/}}
-{{- define "weirlog.running" -}}
-{{- lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name | toJson -}}
-{{- end -}}
-
-{{/* How many brokers run now. */}}
-{{- define "weirlog.replicasBefore" -}}
-{{- if .Release.IsUpgrade -}}
-{{- $running := include "weirlog.running" (dict "root" . "name" (include "weirlog.fullname" .)) | fromJson -}}
-{{- dig "spec" "replicas" 0 $running | int -}}
-{{- else -}}
-0
-{{- end -}}
-{{- end -}}
-
-{{/*
-Kubernetes changes no volumes of a StatefulSet, and says so after half of the upgrade. Given: root, name, persistence,
-volumes.
-*/}}
-{{- define "weirlog.checkVolumes" -}}
-{{- $running := include "weirlog.running" . | fromJson -}}
-{{- if $running -}}
-{{- $how := "is not changed by an upgrade alone: see 'Larger volumes' in docs/kubernetes.md" -}}
-{{- $claims := dig "spec" "volumeClaimTemplates" list $running -}}
-{{- if ne (len $claims) (ternary (int .volumes) 0 .root.Values.persistence.enabled) -}}
-{{- fail (printf "the pods of %s have %d volumes each, and that %s" .name (len $claims) $how) -}}
-{{- end -}}
-{{- $persistence := .persistence -}}
-{{- range $claims -}}
-{{- $size := .spec.resources.requests.storage -}}
-{{- if ne (include "weirlog.bytes" $size) (include "weirlog.bytes" $persistence.size) -}}
-{{- fail (printf "the volumes of %s have %s, not %s, and that %s" $.name $size $persistence.size $how) -}}
-{{- end -}}
-{{- if ne (default "" .spec.storageClassName) $persistence.storageClass -}}
-{{- fail (printf "the volumes of %s have the storage class %q, and that %s" $.name (default "" .spec.storageClassName) $how) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-
 {{/* Of a size such as 1.5Ti: Kubernetes writes it otherwise than it was given. */}}
 {{- define "weirlog.bytes" -}}
 {{- $units := dict "" 1.0 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 1024.0 "Mi" 1048576.0 "Gi" 1073741824.0 "Ti" 1099511627776.0 "Pi" 1125899906842624.0 -}}
@@ -248,37 +202,4 @@ volumes.
 {{- else -}}
 {{- toString . -}}
 {{- end -}}
-{{- end -}}
-
-{{/* The configuration that all nodes share, and what the pods run. */}}
-{{- define "weirlog.files" -}}
-weirlog.yaml: |
-  cluster.id: {{ include "weirlog.clusterId" . | quote }}
-  controller.quorum: {{ include "weirlog.quorum" . | quote }}
-  data.dir: /var/lib/weirlog
-  {{- if or (has "IPv6" .Values.service.ipFamilies) (default "" .Values.service.ipFamilyPolicy | hasSuffix "DualStack") }}
-  # Of both families, if the machine has both.
-  client.host: "::"
-  {{- end }}
-  client.port: {{ .Values.listeners.client.port }}
-  internal.port: {{ .Values.listeners.internal.port }}
-  raft.port: {{ .Values.listeners.raft.port }}
-  http.port: {{ .Values.listeners.http.port }}
-  {{- range $key, $value := .Values.config }}
-  {{ $key }}: {{ include "weirlog.scalar" $value | quote }}
-  {{- end }}
-  {{- if .Values.tls.enabled }}
-  {{- if eq (include "weirlog.tlsMode" .) "on" }}
-  tls.mode: "on"
-  {{- end }}
-  {{- if and .Values.tls.certManager.enabled (not (hasKey .Values.config "tls.node.identity")) }}
-  tls.node.identity: {{ include "weirlog.nodeMark" . | printf "uri:%s" | quote }}
-  {{- end }}
-  tls.client.auth: {{ .Values.tls.clientAuth }}
-  tls.min.version: {{ .Values.tls.minVersion | quote }}
-  {{- end }}
-start.sh: |
-  {{- .Files.Get "files/start.sh" | nindent 2 }}
-drain.sh: |
-  {{- .Files.Get "files/drain.sh" | nindent 2 }}
 {{- end -}}

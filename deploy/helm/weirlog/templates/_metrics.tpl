@@ -53,17 +53,3 @@ WARNING: Prometheus reads /metrics without TLS, because {{ . }}
 {{- $monitor := .Values.metrics.serviceMonitor -}}
 {{- list .Release.Namespace (ternary $monitor.namespace "" $monitor.enabled) | compact | uniq | toJson -}}
 {{- end -}}
-
-{{/*
-"true" if a job draws the metrics token, because each rendering would otherwise differ in that token alone.
-
-Helm with a cluster needs no job, since it finds the former token. It must also keep rendering that token: an upgrade or
-a rollback to a manifest without it would delete it. The lookup of a list is empty only if there is no cluster.
-*/}}
-{{- define "weirlog.hasTokenJob" -}}
-{{- $auth := include "weirlog.auth" . | fromJson -}}
-{{- if and $auth.enabled $auth.existingSecret (not $auth.existingMetricsSecret) .Values.rbac.create (not (include "weirlog.isImageBefore04" .)) -}}
-{{- $name := include "weirlog.metricsSecret" . -}}
-{{- if not (or (lookup "v1" "Secret" .Release.Namespace $name) (lookup "v1" "Secret" .Release.Namespace "")) }}true{{ end -}}
-{{- end -}}
-{{- end -}}

@@ -8,7 +8,7 @@ these have their defaults here too.
 {{- if regexMatch "^v?0[.][12]([^0-9]|$)" (toString .Values.image.tag) }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" for an image that has neither http.metrics.plaintext nor `weirlog token fill-secret`. */}}
+{{/* "true" for an image that lacks http.metrics.plaintext, and the commands for tokens, zones and maintenance. */}}
 {{- define "weirlog.isImageBefore04" -}}
 {{- if regexMatch "^v?0[.][123]([^0-9]|$)" (toString .Values.image.tag) }}true{{ end -}}
 {{- end -}}
@@ -79,17 +79,20 @@ these have their defaults here too.
 {{- end }}
 {{- end -}}
 
+{{/* Given: root, optional. */}}
 {{- define "weirlog.tlsVolumes" -}}
 - name: tls
   secret:
-    secretName: {{ include "weirlog.tlsSecret" . }}
+    secretName: {{ include "weirlog.tlsSecret" .root }}
     defaultMode: 0440
-{{- with include "weirlog.authorities" . | fromJson }}
+    optional: {{ not (empty .optional) }}
+{{- with include "weirlog.authorities" .root | fromJson }}
 {{- if .separate }}
 - name: tls-ca
   {{ .kind }}:
     {{ ternary "secretName" "name" (eq .kind "secret") }}: {{ .name }}
     items: [{key: {{ .key | quote }}, path: {{ .key | quote }}}]
+    optional: {{ not (empty $.optional) }}
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -136,7 +139,7 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
     secretKeyRef:
       name: {{ include "weirlog.authSecret" . }}
       key: token
-      # An upgrade that makes it asks the brokers before.
+      # The check also runs in releases without logins.
       optional: true
 {{- end -}}
 
@@ -155,6 +158,24 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
 - name: WEIRLOG_TOKEN_FILE
   value: /etc/weirlog-auth/token
 {{- end }}
+{{- end -}}
+
+{{/* A warning about Services that admit anybody from outside Kubernetes; empty if there are none. */}}
+{{- define "weirlog.exposureWarning" -}}
+{{- $auth := include "weirlog.auth" . | fromJson -}}
+{{- $logins := and $auth.enabled (eq $auth.mode "on") -}}
+{{- $certificates := and (eq (include "weirlog.tlsMode" .) "on") (eq .Values.tls.clientAuth "required") -}}
+{{- $open := list -}}
+{{- range $name, $service := dict "service" .Values.service "external" .Values.external "kafka.external" (include "weirlog.kafka" . | fromJson).external -}}
+{{- $ranges := default list .loadBalancerSourceRanges -}}
+{{- $limited := and (eq .type "LoadBalancer") $ranges (not (has "0.0.0.0/0" $ranges)) (not (has "::/0" $ranges)) -}}
+{{- if and (dig "enabled" true $service) (ne .type "ClusterIP") (not $limited) -}}
+{{- $open = append $open $name -}}
+{{- end -}}
+{{- end -}}
+{{- if and $open (not (or $logins $certificates .Values.external.allowAnyone)) -}}
+WARNING: anybody who reaches the outside address ({{ join ", " $open }}) may read, write and delete everything. Set auth.enabled or loadBalancerSourceRanges, or confirm this with external.allowAnyone=true.
+{{- end -}}
 {{- end -}}
 
 {{- define "weirlog.checkSecurity" -}}

@@ -10,6 +10,9 @@ The StatefulSet of brokers, or that of controllers. Given:
 {{- $kafka := include "weirlog.kafka" $root | fromJson -}}
 {{- $auth := include "weirlog.auth" $root | fromJson -}}
 {{- $archive := ternary (default dict $values.archive) dict (eq .kind "broker") -}}
+{{- $files := include "weirlog.files" $root | fromYaml -}}
+{{- $looksUpRack := not (empty (include "weirlog.looksUpRack" $root)) -}}
+{{- $update := default dict $values.updateStrategy -}}
 {{- if $root.Release.IsUpgrade -}}
 {{- include "weirlog.checkVolumes" . -}}
 {{- end -}}
@@ -26,7 +29,11 @@ spec:
   # A quorum needs several to become ready.
   podManagementPolicy: Parallel
   updateStrategy:
-    type: RollingUpdate
+    type: {{ default "RollingUpdate" $update.type }}
+    {{- if and $update.partition (ne (toString $update.type) "OnDelete") }}
+    rollingUpdate:
+      partition: {{ $update.partition }}
+    {{- end }}
   selector:
     matchLabels:
       {{- include "weirlog.selector" $root | nindent 6 }}
@@ -43,7 +50,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # A changed configuration restarts the nodes, one by one.
+        {{- include "weirlog.fileAnnotations" $files | nindent 8 }}
         checksum/config: {{ include "weirlog.files" $root | sha256sum }}
         {{- if not (include "weirlog.isOlderImage" $root) }}
         # The ServiceMonitor reads each pod by its own scheme, which differs while pods restart with another tls.http.
@@ -54,7 +61,7 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ include "weirlog.serviceAccount" $root }}
-      automountServiceAccountToken: {{ $values.rack.lookup.enabled }}
+      automountServiceAccountToken: {{ $looksUpRack }}
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ $values.terminationGracePeriodSeconds }}
       {{- with $values.priorityClassName }}
@@ -90,25 +97,10 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- if or $values.rack.lookup.enabled $values.initContainers }}
+      {{- if or $looksUpRack $values.initContainers }}
       initContainers:
-        {{- if $values.rack.lookup.enabled }}
-        - name: rack
-          image: {{ $values.rack.lookup.image | quote }}
-          command:
-            - sh
-            - -c
-            - kubectl get node "$NODE" -o "jsonpath={.metadata.labels['{{ replace "." "\\." $values.rack.label }}']}" >/rack/zone
-          env:
-            - name: NODE
-              valueFrom:
-                fieldRef:
-                  fieldPath: spec.nodeName
-          securityContext:
-            {{- toYaml $values.containerSecurityContext | nindent 12 }}
-          volumeMounts:
-            - name: rack
-              mountPath: /rack
+        {{- if $looksUpRack }}
+        {{- include "weirlog.rackContainer" . | nindent 8 }}
         {{- end }}
         {{- with $values.initContainers }}
         {{- toYaml . | nindent 8 }}
@@ -121,20 +113,6 @@ spec:
           command: [sh, /etc/weirlog/start.sh]
           env:
             {{- include "weirlog.env" . | nindent 12 }}
-            {{- with index $values.config "logging.format" }}
-            # The image has chosen JSON in the same way, which would win over the file.
-            - name: WEIRLOG_LOGGING_FORMAT
-              value: {{ . | quote }}
-            {{- end }}
-            {{- if $values.tls.enabled }}
-            {{- include "weirlog.nodeTlsEnv" $root | nindent 12 }}
-            {{- end }}
-            {{- if $auth.enabled }}
-            {{- include "weirlog.nodeAuthEnv" $root | nindent 12 }}
-            {{- end }}
-            {{- if $archive.url }}
-            {{- include "weirlog.archiveEnv" $archive | nindent 12 }}
-            {{- end }}
             {{- with $values.extraEnvVars }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -171,7 +149,7 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [sh, /etc/weirlog/drain.sh]
+                command: [sh, /etc/weirlog/drain.sh, /proc/1/fd/1]
           {{- end }}
           resources:
             {{- toYaml .resources | nindent 12 }}
@@ -184,12 +162,10 @@ spec:
             - name: data-{{ $number }}
               mountPath: /var/lib/weirlog-{{ $number }}
             {{- end }}
-            - name: config
-              mountPath: /etc/weirlog
-              readOnly: true
+            {{- include "weirlog.fileMounts" . | nindent 12 }}
             - name: tmp
               mountPath: /tmp
-            {{- if $values.rack.lookup.enabled }}
+            {{- if $looksUpRack }}
             - name: rack
               mountPath: /rack
               readOnly: true
@@ -216,19 +192,17 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
-        - name: config
-          configMap:
-            name: {{ include "weirlog.fullname" $root }}
+        {{- include "weirlog.fileVolumes" (dict "root" $root "files" $files) | nindent 8 }}
         - name: tmp
           emptyDir:
-            sizeLimit: 64Mi
-        {{- if $values.rack.lookup.enabled }}
+            sizeLimit: {{ (default dict $values.tmp).sizeLimit | default "1Gi" }}
+        {{- if $looksUpRack }}
         - name: rack
           emptyDir:
             sizeLimit: 1Mi
         {{- end }}
         {{- if $values.tls.enabled }}
-        {{- include "weirlog.tlsVolumes" $root | nindent 8 }}
+        {{- include "weirlog.tlsVolumes" (dict "root" $root) | nindent 8 }}
         {{- end }}
         {{- if $auth.enabled }}
         - name: auth
@@ -241,7 +215,7 @@ spec:
           secret:
             secretName: {{ . }}
             items: [{key: token, path: token}]
-            {{- if include "weirlog.hasTokenJob" $root }}
+            {{- if and (not $auth.existingMetricsSecret) (include "weirlog.hasTokenJob" $root) }}
             # Nodes do not wait for the job, which may be unable to reach Kubernetes.
             optional: true
             {{- end }}
@@ -266,7 +240,9 @@ spec:
   {{- if $values.persistence.enabled }}
   volumeClaimTemplates:
     {{- range $number := until (int .volumes) }}
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: {{ ternary "data" (printf "data-%d" $number) (eq $number 0) }}
         {{- with $values.persistence.annotations }}
         annotations:
@@ -299,67 +275,4 @@ spec:
 {{- else -}}
 {}
 {{- end -}}
-{{- end -}}
-
-{{/* Only names that begin with WEIRLOG_ are the node's own: start.sh and drain.sh read the rest. */}}
-{{- define "weirlog.env" -}}
-{{- $values := .root.Values -}}
-- name: POD_NAME
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.name
-- name: POD_DOMAIN
-  value: {{ include "weirlog.podDomain" .root }}
-- name: KIND
-  value: {{ .kind }}
-- name: FIRST_NODE_ID
-  value: {{ .firstNodeId | quote }}
-- name: CONTROLLERS
-  value: {{ ternary 0 (int $values.controllers.replicas) $values.controllers.separate | quote }}
-{{- if and $values.rack.label (not $values.rack.lookup.enabled) }}
-- name: ZONE
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.labels['{{ $values.rack.label }}']
-{{- end }}
-{{- if eq .kind "broker" }}
-- name: DRAIN_WAIT_SECONDS
-  value: {{ ternary 0 (int $values.drain.waitSeconds) (eq (int $values.replicas) 1) | quote }}
-- name: DRAIN_TIMEOUT_SECONDS
-  value: {{ $values.drain.timeoutSeconds | quote }}
-- name: WEIRLOG_BOOTSTRAP_SERVER
-  value: 127.0.0.1:{{ $values.listeners.client.port }}
-{{- $kafka := include "weirlog.kafka" .root | fromJson }}
-{{- if $kafka.enabled }}
-{{- /* Not in the file: pods of an older version, which do not know the key, may start with it during an upgrade. */}}
-- name: WEIRLOG_KAFKA_PORT
-  value: {{ $kafka.port | quote }}
-{{- end }}
-{{- with $kafka.external }}
-{{- if .enabled }}
-- name: WEIRLOG_KAFKA_EXTERNAL_PORT
-  value: {{ .port | quote }}
-- name: KAFKA_HOST
-  {{- if .host }}
-  value: {{ .host | quote }}
-  {{- else }}
-  valueFrom:
-    fieldRef:
-      fieldPath: status.hostIP
-  {{- end }}
-{{- if eq .type "NodePort" }}
-- name: KAFKA_NODE_PORT
-  value: {{ .nodePort | quote }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- if gt (int .volumes) 1 }}
-- name: WEIRLOG_DATA_DIRS
-  value: /var/lib/weirlog{{ range $number := untilStep 1 (int .volumes) 1 }},/var/lib/weirlog-{{ $number }}{{ end }}
-{{- end }}
-{{- with $values.javaOpts }}
-- name: WEIRLOG_JAVA_OPTS
-  value: {{ . | trim | quote }}
-{{- end }}
 {{- end -}}

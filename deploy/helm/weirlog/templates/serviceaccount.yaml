@@ -11,7 +11,7 @@ metadata:
   {{- end }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if and .Values.rbac.create .Values.rack.lookup.enabled }}
+{{- if and .Values.rbac.create (include "weirlog.looksUpRack" .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

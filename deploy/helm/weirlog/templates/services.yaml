@@ -24,6 +24,9 @@ spec:
     - {name: kafka, port: {{ $kafka.port }}, targetPort: {{ $kafka.port }}, appProtocol: tcp}
     {{- end }}
 ---
+{{- with include "weirlog.exposureWarning" . }}
+# {{ . }}
+{{- end }}
 # One address for clients: any broker that is ready answers any request.
 apiVersion: v1
 kind: Service

@@ -1,38 +1,41 @@
-{{/* A secret with a random token, which stays the same at upgrades. Given: root, name, namespaces, filledByJob. */}}
-{{- define "weirlog.tokenSecret" -}}
-{{- $name := .name }}
-{{- $namespaces := .namespaces }}
-{{- with .root }}
-{{- $before := lookup "v1" "Secret" .Release.Namespace $name }}
-{{- $token := dig "data" "token" (randAlphaNum 48 | b64enc) $before }}
-{{- range $namespaces }}
+{{- /*
+A hook creates each missing secret. The manifest then has no token that a rollback could bring back. Tools that only
+render the chart get empty secrets, which token-job.yaml fills.
+*/}}
+{{- $inherited := include "weirlog.inheritedTokens" . | fromJson }}
+{{- range $name, $namespaces := include "weirlog.tokenSecrets" . | fromJson }}
+{{- $byHook := and (include "weirlog.isConnected" $) (not (hasKey $inherited $name)) }}
+{{- $token := "" }}
+{{- range $namespace := $namespaces }}
+{{- $stored := include "weirlog.liveSecret" (dict "root" $ "namespace" $namespace "name" $name) | fromJson | dig "data" "token" "" }}
+{{- $token = or $token $stored (randAlphaNum 48 | b64enc) }}
+{{- if not (and $byHook (eq $stored $token)) }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $name }}
-  namespace: {{ . }}
+  namespace: {{ $namespace }}
   labels:
-    {{- include "weirlog.labels" $.root | nindent 4 }}
+    {{- include "weirlog.labels" $ | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
+    {{- if $byHook }}
+    helm.sh/hook: pre-install,pre-upgrade
+    # These two let an older chart adopt the secret.
+    meta.helm.sh/release-name: {{ $.Release.Name | quote }}
+    meta.helm.sh/release-namespace: {{ $.Release.Namespace | quote }}
+    {{- else if hasKey $inherited $name }}
+    weirlog.io/inherited: {{ sha256sum $token | quote }}
+    {{- end }}
 type: Opaque
-{{- if not $.filledByJob }}
+{{- if not (include "weirlog.hasTokenJob" $) }}
+{{- if not (include "weirlog.isConnected" $) }}
+# WARNING: each rendering draws another token. Set auth.existingSecret and auth.existingMetricsSecret.
+{{- end }}
 data:
   token: {{ $token }}
 {{- end }}
 {{- end }}
 {{- end }}
-{{- end -}}
-{{- $auth := include "weirlog.auth" . | fromJson }}
-{{- $here := list .Release.Namespace }}
-{{- if and $auth.enabled (not $auth.existingSecret) }}
-{{- include "weirlog.tokenSecret" (dict "root" . "name" (include "weirlog.authSecret" .) "namespaces" $here) }}
-{{- end }}
-{{- if and (include "weirlog.metricsSecret" .) (not $auth.existingMetricsSecret) }}
-{{- include "weirlog.tokenSecret" (dict
-      "root" .
-      "name" (include "weirlog.metricsSecret" .)
-      "namespaces" (include "weirlog.metricsNamespaces" . | fromJsonArray)
-      "filledByJob" (include "weirlog.hasTokenJob" .)) }}
 {{- end }}

@@ -8,6 +8,9 @@ metadata:
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
+    {{- with include "weirlog.clientAnnotations" . | fromYaml }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 spec:
   activeDeadlineSeconds: 300
   {{- include "weirlog.clientPod" (dict

@@ -34,7 +34,9 @@ record Chart(List<JsonObject> documents) {
             "lookup \"v1\" \"ConfigMap\" .Release.Namespace (include \"weirlog.fullname\" .)";
 
     static final String STATEFUL_SET = "lookup \"apps/v1\" \"StatefulSet\" .root.Release.Namespace .name";
-    static final String SECRET = "lookup \"v1\" \"Secret\" .Release.Namespace $name";
+    static final String SECRET = "lookup \"v1\" \"Secret\" .namespace .name";
+    static final String CLAIM = "lookup \"v1\" \"PersistentVolumeClaim\" .root.Release.Namespace $claim";
+    private static final String RELEASED_SECRET = "lookup \"v1\" \"Secret\" .Release.Namespace $name";
     static final String ALL_SECRETS = "lookup \"v1\" \"Secret\" .Release.Namespace \"\"";
     private static final Path INSTALLED = temporary();
 
@@ -60,7 +62,7 @@ record Chart(List<JsonObject> documents) {
         var replacements = new TreeMap<>(replaced);
         replacements.put("helm.sh/hook: ", "weirlog.test/hook: ");
         var missing = new TreeSet<>(replacements.keySet());
-        List.of(CONFIGURATION, STATEFUL_SET, SECRET, ALL_SECRETS)
+        List.of(CONFIGURATION, STATEFUL_SET, SECRET, RELEASED_SECRET, ALL_SECRETS, CLAIM)
                 .forEach(lookup -> replacements.putIfAbsent(lookup, "dict"));
         try (var files = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
             for (var file : files.filter(Files::isRegularFile).toList()) {
@@ -128,12 +130,44 @@ record Chart(List<JsonObject> documents) {
                 .findFirst();
     }
 
-    /// A file of the ConfigMap that all pods mount.
+    /// A file that the brokers' pods mount.
     String file(String name) {
-        return Documents.at(get("ConfigMap", RELEASE), "data")
+        return Documents.at(get("StatefulSet", RELEASE), "spec.template.metadata.annotations")
                 .getAsJsonObject()
-                .get(name)
+                .get("files.weirlog.io/" + name)
                 .getAsString();
+    }
+
+    /// Renders an upgrade with `values` in a Kubernetes that holds these documents. Files stand in for its answers.
+    Chart upgrade(Path folder, String... values) throws IOException {
+        var read = ".root.Files.Get (printf \"%s.json\" %s) | default \"{}\" | fromJson";
+        var chart = copy(
+                Files.createTempDirectory(folder, "chart"),
+                Map.of(
+                        CONFIGURATION,
+                        ".Files.Get \"ConfigMap-weirlog.json\" | default \"{}\" | fromJson",
+                        STATEFUL_SET,
+                        read.formatted("StatefulSet-%s", ".name"),
+                        CLAIM,
+                        read.formatted("PersistentVolumeClaim-%s", "$claim"),
+                        SECRET,
+                        read.formatted("Secret-%s%s", ".namespace .name"),
+                        ALL_SECRETS,
+                        "dict \"items\" list",
+                        "if .Release.IsUpgrade",
+                        "if true",
+                        "if $root.Release.IsUpgrade",
+                        "if true"));
+        for (var document : documents) {
+            var metadata = document.getAsJsonObject("metadata");
+            var name = (metadata.has("namespace") ? Documents.string(metadata, "namespace") : "")
+                    + Documents.string(metadata, "name");
+            Files.writeString(
+                    chart.resolve(Documents.string(document, "kind") + "-" + name + ".json"), document.toString());
+        }
+        var upgraded = new Chart(Documents.yaml(text(chart, values)));
+        upgraded.documents().forEach(Manifests::check);
+        return upgraded;
     }
 
     /// @param workload or a pod by itself
@@ -153,10 +187,14 @@ record Chart(List<JsonObject> documents) {
         return environment(statefulSet, Documents.string(statefulSet, "metadata.name") + "-" + number, zone);
     }
 
-    /// The same for any workload with a template of pods, by the pod's name.
+    /// The same for any workload with a template of pods, by the pod's name. Secrets count as absent.
     static Map<String, String> environment(JsonObject workload, String name, String zone) {
         var environment = new TreeMap<String, String>();
         for (var variable : Documents.objects(container(workload), "env")) {
+            if (variable.has("valueFrom")
+                    && variable.getAsJsonObject("valueFrom").has("secretKeyRef")) {
+                continue;
+            }
             var value = variable.has("value")
                     ? Documents.string(variable, "value")
                     : switch (Documents.string(variable, "valueFrom.fieldRef.fieldPath")) {

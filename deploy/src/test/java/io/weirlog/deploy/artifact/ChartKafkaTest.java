@@ -154,8 +154,8 @@ class ChartKafkaTest {
     @Test
     void theFileThatAllPodsShareStaysAsItWas() {
         assertEquals(
-                Chart.render().get("ConfigMap", "weirlog"),
-                Chart.render(LOAD_BALANCERS).get("ConfigMap", "weirlog"));
+                Chart.render().file("weirlog.yaml"),
+                Chart.render(LOAD_BALANCERS).file("weirlog.yaml"));
     }
 
     /// What Helm prints at the end.

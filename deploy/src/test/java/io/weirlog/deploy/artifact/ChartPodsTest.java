@@ -137,6 +137,17 @@ class ChartPodsTest {
     }
 
     @Test
+    void onlyTheNodeGetsItsJvmOptions() throws Exception {
+        var chart = Chart.render("controllers.separate=true", "javaOpts=-Xmx1g", "controllers.javaOpts=-Xmx99m");
+        for (var set :
+                Map.of("weirlog", "-Xmx1g", "weirlog-controller", "-Xmx99m").entrySet()) {
+            var environment = Chart.environment(chart.get("StatefulSet", set.getKey()), 0, "");
+            assertEquals("", environment.getOrDefault("WEIRLOG_JAVA_OPTS", ""));
+            assertEquals(List.of(set.getValue()), run(chart.file("start.sh"), environment, "echo $WEIRLOG_JAVA_OPTS"));
+        }
+    }
+
+    @Test
     void aNodeHasItsCertificateInEachModeOfTls() throws Exception {
         for (var mode : List.of(TlsMode.ALLOW, TlsMode.ON)) {
             var chart = Chart.render(

@@ -93,7 +93,7 @@ class ChartSecurityTest {
 
     @Test
     void prometheusGetsATokenOfItsOwnInItsNamespace() {
-        var chart = render(MONITORED + "metrics.serviceMonitor.namespace=monitoring");
+        var chart = render(MONITORED + "metrics.serviceMonitor.namespace=monitoring rbac.create=false");
         assertEquals("weirlog-metrics", Documents.string(endpoint(chart), "authorization.credentials.name"));
         assertEquals(
                 "weirlog-metrics",
@@ -146,7 +146,7 @@ class ChartSecurityTest {
         assertEquals(Optional.of("http"), scheme(chart, chart));
         assertEquals("weirlog-metrics", Documents.string(endpoint(chart), "authorization.credentials.name"));
         var text = Chart.text((ISSUER + MONITORED + "tls.http=auto " + obstacle).split(" ", -1));
-        assertTrue(Documents.match("WARNING: (.*)", text).contains(remedy));
+        assertTrue(Documents.match("WARNING: Prometheus (.*)", text).contains(remedy));
         assertThrows(IllegalStateException.class, () -> production(obstacle + " tls.http=true"));
 
         var mended = production(obstacle + " " + remedy + "=mine");
@@ -186,6 +186,22 @@ class ChartSecurityTest {
         assertEquals(
                 List.of("uri:urn:shop:*"),
                 Documents.matches("^tls.node.identity: \"(.*)\"", chosen.file("weirlog.yaml")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        external.enabled=true                                                       | true
+        service.type=NodePort                                                       | true
+        kafka.enabled=true kafka.external.enabled=true kafka.external.type=NodePort | true
+        external.enabled=true auth.enabled=true auth.mode=observe                   | true
+        external.enabled=true external.loadBalancerSourceRanges[0]=0.0.0.0/0        | true
+        external.enabled=true external.loadBalancerSourceRanges[0]=10.0.0.0/8       | false
+        external.enabled=true auth.enabled=true                                     | false
+        external.enabled=true external.allowAnyone=true                             | false
+        external.enabled=false                                                      | false
+        """)
+    void anOpenOutsideAddressCausesAWarning(String values, boolean warns) {
+        assertEquals(warns, Chart.text(values.split(" ", -1)).contains("WARNING: anybody"));
     }
 
     /// A variable would keep the token that the pod started with.

@@ -63,6 +63,9 @@ class ChartTest {
                         "rack.lookup.enabled=true rack.lookup.image=kubectl:1 rbac.create=false"
                                 + " serviceAccount.create=false serviceAccount.name=mine",
                         "rack.label=",
+                        "rack.lookup.enabled=true updateStrategy.partition=2 maintenance.pods[0]=weirlog-1"
+                                + " config.logging\\.level\\.io\\.weirlog\\.Node=debug",
+                        "check=null hooks=null updateStrategy=null maintenance=null tmp=null",
                         "antiAffinity=hard nodeSelector.disk=ssd priorityClassName=high tolerations[0].key=streams"
                                 + " tolerations[0].operator=Exists",
                         "antiAffinity=none topologySpreadConstraints=null podDisruptionBudget.enabled=false",
@@ -120,6 +123,7 @@ class ChartTest {
                 .map(one -> Documents.string(one, "kind"))
                 .toList();
         assertTrue(kinds.containsAll(List.of("Secret", "NetworkPolicy")), kinds::toString);
+        assertTrue(chart.file("weirlog.yaml").contains("topic.defaults.min.insync.replicas: \"2\""));
         var apart = "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution";
         assertEquals(1, Documents.objects(Chart.pod(brokers(chart)), apart).size());
     }
@@ -154,11 +158,11 @@ class ChartTest {
         terminationGracePeriodSeconds=60     | draining may take 210 s
         config.shutdown\\.grace=2m            | draining may take 320 s
         config.client\\.port=1                | config.client.port is set by the chart
-        config.Retention=1                   | Retention
+        config.a b=1                         | a b
         tls.enabled=true                     | tls.existingSecret
         tls.clientAuth=maybe                 | clientAuth
         config.tls\\.mode=on                  | config.tls.mode is set by the chart
-        rack.lookup.enabled=true             | rack.lookup.image
+        maintenance.pods[0]=weirlog-3        | the pods are weirlog-0, weirlog-1, weirlog-2
         listeners.client.port=70000          | port
         config.kafka\\.port=9092             | config.kafka.port is set by the chart
         kafka.external.enabled=true          | kafka.external.enabled needs kafka.enabled
@@ -205,6 +209,7 @@ class ChartTest {
         named.addAll(Documents.matches("--set '?([\\w.]+)=", page));
         named.removeIf(name -> name.matches(".*\\.(yaml|crt|key|local)"));
         ConfigKeys.ALL.forEach(key -> named.remove(key.name()));
+        named.remove("min.insync.replicas");
         assertTrue(named.size() > 20, named::toString);
         var values = Documents.yaml(Chart.FOLDER.resolve("values.yaml"));
         named.forEach(name -> Documents.at(values, name));
@@ -307,7 +312,8 @@ class ChartTest {
         assertEquals("/readyz", Documents.string(container, "readinessProbe.httpGet.path"));
         assertEquals("/healthz", Documents.string(container, "livenessProbe.httpGet.path"));
         assertEquals(
-                List.of("sh", "/etc/weirlog/drain.sh"), Documents.strings(container, "lifecycle.preStop.exec.command"));
+                List.of("sh", "/etc/weirlog/drain.sh", "/proc/1/fd/1"),
+                Documents.strings(container, "lifecycle.preStop.exec.command"));
         assertEquals("127.0.0.1:7000", Chart.environment(brokers(chart), 0, "").get("WEIRLOG_BOOTSTRAP_SERVER"));
         var separate = Chart.render("controllers.separate=true");
         var controller = Chart.container(separate.get("StatefulSet", "weirlog-controller"));
@@ -338,10 +344,7 @@ class ChartTest {
                     .anyMatch(volume -> volume.has("secret")
                             && Documents.string(volume, "secret.secretName").equals("mine")));
         }
-        var file = Documents.at(chart.get("ConfigMap", "weirlog"), "data")
-                .getAsJsonObject()
-                .get("weirlog.yaml")
-                .getAsString();
+        var file = chart.file("weirlog.yaml");
         assertTrue(file.contains("tls.mode: \"on\""), file);
     }
 

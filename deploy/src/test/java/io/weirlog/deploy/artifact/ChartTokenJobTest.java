@@ -9,20 +9,19 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The source of the metrics token if the user supplies only the super user's secret.
+/// The source of tokens: a job if the chart is only rendered, and a hook if Helm sees Kubernetes.
 @Tag("long")
 @Tag("side-by-side")
 class ChartTokenJobTest {
     private static String[] values(String more) {
         return ("auth.enabled=true auth.existingSecret=mine metrics.serviceMonitor.enabled=true"
-                        + " metrics.serviceMonitor.namespace=monitoring " + more)
+                        + " metrics.serviceMonitor.namespace=monitoring check.enabled=false " + more)
                 .strip()
                 .split(" ", -1);
     }
@@ -80,14 +79,48 @@ class ChartTokenJobTest {
         assertEquals(64, renderedToken(Chart.text(values(obstacle))).length());
     }
 
+    @Test
+    void theProductionValuesRenderEqualManifests() {
+        assertEquals(Chart.renderFile("values-production.yaml"), Chart.renderFile("values-production.yaml"));
+    }
+
+    @Test
+    void aHookDrawsTheTokenOnceAndUpdatesItsCopy(@TempDir Path folder) throws IOException {
+        var installed = new Chart(List.of()).upgrade(folder, values(""));
+        assertEquals(
+                List.of(true, true),
+                installed.all("Secret").stream().map(ChartTokenJobTest::isHook).toList());
+        assertEquals(List.of(), installed.all("Role"));
+        assertEquals(List.of(), installed.upgrade(folder, values("")).all("Secret"));
+
+        installed.all("Secret").getFirst().getAsJsonObject("data").addProperty("token", "bmV3");
+        var replaced = installed.upgrade(folder, values(""));
+        assertEquals(List.of("monitoring"), each(replaced, "Secret", "metadata.namespace"));
+        assertEquals(List.of("bmV3"), each(replaced, "Secret", "data.token"));
+    }
+
     /// Helm would delete a token that an earlier revision rendered and the next one omits.
     @Test
-    void helmWithAClusterDrawsTheTokenOnceAndKeepsIt(@TempDir Path folder) throws IOException {
-        var empty = Chart.copy(folder.resolve("empty"), Map.of(Chart.ALL_SECRETS, "dict \"items\" list"));
-        var token = renderedToken(Chart.text(empty, values("")));
-        var installed = Chart.copy(
-                folder.resolve("installed"), Map.of(Chart.SECRET, "dict \"data\" (dict \"token\" \"" + token + "\")"));
-        assertEquals(token, renderedToken(Chart.text(installed, values(""))));
+    void theTokenOfAnOlderChartStaysInTheManifestUntilItIsReplaced(@TempDir Path folder) throws IOException {
+        var older = new Chart(Documents.yaml("""
+                kind: Secret
+                metadata: {name: weirlog-admin, namespace: streams, labels: {helm.sh/chart: weirlog-0.3.0}}
+                data: {token: b2xk}
+                """));
+        var chart = older.upgrade(folder, "auth.enabled=true").upgrade(folder, "auth.enabled=true");
+        var secret = chart.get("Secret", "weirlog-admin");
+        assertFalse(isHook(secret));
+        assertEquals("b2xk", Documents.string(secret, "data.token"));
+        assertEquals("b2xk", Documents.string(chart.get("Secret", "weirlog-check-rollback"), "data.weirlog-admin"));
+
+        secret.getAsJsonObject("data").addProperty("token", "bmV3");
+        assertTrue(chart.upgrade(folder, "auth.enabled=true")
+                .find("Secret", "weirlog-admin")
+                .isEmpty());
+    }
+
+    private static boolean isHook(JsonObject secret) {
+        return Documents.at(secret, "metadata.annotations").getAsJsonObject().has("weirlog.test/hook");
     }
 
     private static String renderedToken(String manifests) {

@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.Optional;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,34 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What Helm refuses to change where a release runs. It compares with what is in the cluster, in whose place are
 /// files here.
 class ChartUpgradeTest {
-    private static final String FEWER_BROKERS = "weirlog-fewer-brokers";
-
     @TempDir
     private Path folder;
 
     /// Renders an upgrade of a release that runs with other values.
     private Chart upgrade(String running, String... values) throws IOException {
-        var chart = Chart.copy(
-                folder,
-                Map.of(
-                        Chart.CONFIGURATION,
-                        ".Files.Get \"configuration.json\" | fromJson",
-                        Chart.STATEFUL_SET,
-                        ".root.Files.Get (printf \"%s.json\" .name) | default \"{}\" | fromJson",
-                        "if .Release.IsUpgrade",
-                        "if true",
-                        "if $root.Release.IsUpgrade",
-                        "if true"));
-        var before = Chart.render(running.split(" ", -1));
-        Files.writeString(
-                chart.resolve("configuration.json"),
-                before.get("ConfigMap", Chart.RELEASE).toString());
-        for (var set : before.documents()) {
-            if (Documents.string(set, "kind").equals("StatefulSet")) {
-                Files.writeString(chart.resolve(Documents.string(set, "metadata.name") + ".json"), set.toString());
-            }
-        }
-        return new Chart(Documents.yaml(Chart.text(chart, values)));
+        return Chart.render(running.split(" ", -1)).upgrade(folder, values);
     }
 
     @ParameterizedTest
@@ -83,21 +59,41 @@ class ChartUpgradeTest {
     }
 
     @Test
-    void brokersAndControllersMayBecomeMore() throws IOException {
-        var chart = upgrade("replicas=1 controllers.replicas=1", "replicas=3", "controllers.replicas=3");
-        assertEquals(Optional.empty(), chart.find("Job", FEWER_BROKERS));
+    void brokersAndControllersMayBecomeMore() {
+        assertDoesNotThrow(() -> upgrade("replicas=1 controllers.replicas=1", "replicas=3", "controllers.replicas=3"));
     }
 
-    /// What the job asks is in [ChartPodsTest].
     @Test
-    void beforeBrokersBecomeFewerAJobAsksWhetherTheyAreEmpty() throws IOException {
-        var job = upgrade("replicas=5", "replicas=3").get("Job", FEWER_BROKERS);
-        Manifests.check(job);
-        var environment = Chart.environment(job, "x", "");
-        assertEquals("5", environment.get("REPLICAS_BEFORE"));
-        assertEquals("3", environment.get("REPLICAS"));
-        assertEquals(
-                Documents.text(Chart.FOLDER.resolve("files/fewer-brokers.sh")),
-                Documents.strings(Chart.container(job), "command").getLast());
+    void theGuardsHoldWhileTheStatefulSetIsDeleted() throws IOException {
+        var orphaned = new Chart(List.of(
+                Chart.render("replicas=4").get("ConfigMap", "weirlog"),
+                Documents.yaml("{kind: PersistentVolumeClaim, metadata: {name: data-1-weirlog-0}}")
+                        .getFirst()));
+        var refused = assertThrows(IllegalStateException.class, () -> orphaned.upgrade(folder));
+        assertTrue(String.valueOf(refused.getMessage()).contains("data-1-weirlog-0"), refused::toString);
+        var job = orphaned.upgrade(folder, "persistence.volumes=2").get("Job", "weirlog-check");
+        assertEquals("4", Chart.environment(job, "x", "").get("REPLICAS_BEFORE"));
+    }
+
+    @Test
+    void podsOfAnOlderChartKeepTheirFiles() throws IOException {
+        var older = Chart.render();
+        var files = older.get("ConfigMap", "weirlog").getAsJsonObject("data");
+        files.keySet().retainAll(List.of("weirlog.yaml", "start.sh", "drain.sh"));
+        files.addProperty("start.sh", "older");
+        var chart = older.upgrade(folder, "config.shards=3").upgrade(folder, "config.shards=4");
+        assertTrue(chart.get("ConfigMap", "weirlog")
+                .getAsJsonObject("data")
+                .entrySet()
+                .containsAll(files.entrySet()));
+        assertTrue(chart.file("weirlog.yaml").contains("shards: \"4\""));
+    }
+
+    /// The owner of a running release may lack the right to create a ClusterRole.
+    @Test
+    void onlyNewInstallationsLookUpRacksByThemselves() throws IOException {
+        var auto = "rack.lookup.enabled=auto rack.label=row";
+        assertEquals(1, upgrade(auto, auto.split(" ", -1)).all("ClusterRole").size());
+        assertEquals(List.of(), upgrade("replicas=3", auto.split(" ", -1)).all("ClusterRole"));
     }
 }

@@ -105,12 +105,18 @@ class ReleasedChartsTest {
 
     private static void compare(Twice before, Twice now, String command) {
         now.first().values().forEach(Manifests::check);
-        before.first().forEach((name, object) -> {
+        before.first().forEach((name, rendered) -> {
+            var object = rendered.deepCopy();
             var successor = now.first().get(name);
             if (successor == null) {
                 throw new AssertionError(command + " no longer renders " + name);
             }
             if (name.startsWith("StatefulSet ")) {
+                // Kubernetes adds these two fields to the claims of older charts.
+                for (var claim : Documents.objects(object, "spec.volumeClaimTemplates")) {
+                    claim.addProperty("apiVersion", "v1");
+                    claim.addProperty("kind", "PersistentVolumeClaim");
+                }
                 for (var field :
                         List.of("replicas", "selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates")) {
                     assertEquals(

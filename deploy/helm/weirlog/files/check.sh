@@ -1,0 +1,81 @@
+#!/bin/sh
+# Judges an upgrade or a rollback before any pod stops. The variables NEXT_* describe the next revision, and the
+# release's ConfigMap describes the running one. The job therefore needs no rights in Kubernetes.
+set -u
+exec 2>&1
+
+files=${0%/*}
+
+# Prints a fact of the running revision, or the default. Charts before 0.4 recorded no facts.
+live() {
+    cat "$files-release/$1" 2>/dev/null || echo "${2:-}"
+}
+
+refuse() {
+    if [ "$ACTION" = rollback ]; then
+        echo "Helm leaves a refused rollback pending, which blocks upgrades. Remove its record:"
+        echo "  kubectl -n $RELEASE_NAMESPACE delete secret -l owner=helm,name=$RELEASE,status=pending-rollback"
+    fi
+    echo "REFUSED: $*. The $ACTION has changed nothing. For a repair, --no-hooks skips this check."
+    exit 1
+}
+
+choose_tls() {
+    case $1 in
+    prefer | on) ;;
+    *) unset WEIRLOG_TLS_CA WEIRLOG_TLS_CERTIFICATE WEIRLOG_TLS_KEY ;;
+    esac
+}
+
+(choose_tls "$NEXT_TLS" && sh "$files/start.sh" --print-config >/dev/null) ||
+    refuse "nodes would not start with this configuration: correct the keys named above"
+
+if [ "$ACTION" = rollback ]; then
+    [ "$(live volumes "$NEXT_VOLUMES")" = "$NEXT_VOLUMES" ] ||
+        refuse "that revision has other volumes, which Kubernetes cannot change: set the other values with helm upgrade"
+    [ "${LIVE_ADMIN_TOKEN:-} ${LIVE_METRICS_TOKEN:-}" = "${NEXT_ADMIN_TOKEN:-} ${NEXT_METRICS_TOKEN:-}" ] ||
+        refuse "that revision would bring back a replaced token: set its values with helm upgrade"
+fi
+
+brokers=${REPLICAS_BEFORE:-$(live brokers 0)}
+shrinks() {
+    [ "$NEXT_BROKERS" -lt "$brokers" ] || [ "$NEXT_CONTROLLERS" -lt "$(live controllers 0)" ]
+}
+[ "$(live pods)" != "$NEXT_PODS" ] || RESTART_OPTIONS=
+if [ "$(live held)" != "$NEXT_HELD" ] && [ -z "$RESTART_OPTIONS" ] && ! shrinks; then
+    # Maintenance must begin and end in a cluster that cannot answer.
+    echo "The $ACTION stops no pod."
+    exit 0
+fi
+
+choose_tls "$(live tls "$NEXT_TLS")"
+# The certificate does not exist before the first sync of Argo CD.
+[ -r "${WEIRLOG_TLS_KEY:-}" ] || choose_tls off
+export WEIRLOG_BOOTSTRAP_SERVER
+WEIRLOG_BOOTSTRAP_SERVER=${WEIRLOG_BOOTSTRAP_SERVER%:*}:$(live port "$NEXT_PORT")
+
+# A custom tag does not tell the version, so the image is asked.
+case $(weirlog cluster --help) in
+*check-change*)
+    # shellcheck disable=SC2086  # The options are split into words on purpose.
+    weirlog cluster check-change $CHECK_OPTIONS $RESTART_OPTIONS
+    case $? in
+    0) ;;
+    3)
+        ! shrinks || refuse "no broker answers, so the nodes that would go may still be needed: start the cluster first"
+        echo "WARNING: no broker answers. The $ACTION continues unchecked, since it may be the repair."
+        ;;
+    *) refuse "the cluster is not ready for this change: follow the remedies above" ;;
+    esac
+    ;;
+*)
+    echo "WARNING: an image before 0.4 cannot check restarts and separate controllers. See 'weirlog cluster health'."
+    if [ -n "${LEVEL_MAX:-}" ] && cluster=$(weirlog cluster info -o json); then
+        level=${cluster#*'"feature_level":'}
+        level=${level%%[!0-9]*}
+        [ "${level:-0}" -le "$LEVEL_MAX" ] || refuse "this image lacks the cluster's feature level $level: keep a newer one"
+    fi
+    [ "$NEXT_BROKERS" -ge "$brokers" ] || REPLICAS=$NEXT_BROKERS REPLICAS_BEFORE=$brokers sh "$files/fewer-brokers.sh" ||
+        refuse "the brokers that would go are still needed: follow the remedies above"
+    ;;
+esac

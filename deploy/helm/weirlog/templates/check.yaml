@@ -1,0 +1,82 @@
+{{- /* Helm changes nothing if one of these jobs fails. A rollback runs the job that its target revision rendered. */}}
+{{- $check := include "weirlog.checkValues" . | fromJson }}
+{{- if $check.enabled }}
+{{- $connected := include "weirlog.isConnected" . }}
+{{- $files := pick (include "weirlog.files" . | fromYaml) "weirlog.yaml" "start.sh" }}
+{{- range list "check.sh" "fewer-brokers.sh" }}
+{{- $_ := set $files . ($.Files.Get (print "files/" .)) }}
+{{- end }}
+{{- range $action := ternary (list "upgrade") (list "upgrade" "rollback") (empty $connected) }}
+{{- $name := print (include "weirlog.fullname" $) (ternary "-check" "-check-rollback" (eq $action "upgrade")) }}
+{{- $variables := include "weirlog.checkedVariables" $ | fromJsonArray }}
+{{- $env := dict
+      "ACTION" $action
+      "RELEASE" $.Release.Name
+      "RELEASE_NAMESPACE" $.Release.Namespace
+      "POD_NAME" (printf "%s-0" (include "weirlog.fullname" $))
+      "CHECK_OPTIONS" (printf "%s --cordon --wait %ds" (include "weirlog.nodeOptions" $) (int $check.waitSeconds))
+      "RESTART_OPTIONS" (include "weirlog.restartOptions" $ | trim) }}
+{{- range $fact, $value := include "weirlog.facts" $ | fromYaml }}
+{{- $_ := set $env (print "NEXT_" (upper $fact)) $value }}
+{{- end }}
+{{- if include "weirlog.isImageBefore04" $ }}
+{{- /* Version 0.N supports the feature levels up to N. */}}
+{{- $_ := set $env "LEVEL_MAX" (regexFind "[123]" (toString $.Values.image.tag)) }}
+{{- end }}
+{{- if eq $action "upgrade" }}
+{{- with include "weirlog.replicasBefore" $ | int }}
+{{- $_ := set $env "REPLICAS_BEFORE" . }}
+{{- end }}
+{{- else }}
+{{- with include "weirlog.inheritedTokens" $ | fromJson }}
+{{- range $secret, $_ := . }}
+{{- $role := splitList "-" $secret | last | upper }}
+{{- $variables = append $variables (dict "name" (printf "NEXT_%s_TOKEN" $role) "valueFrom" (dict "secretKeyRef" (dict "name" $name "key" $secret))) }}
+{{- $variables = append $variables (dict "name" (printf "LIVE_%s_TOKEN" $role) "valueFrom" (dict "secretKeyRef" (dict "name" $secret "key" "token" "optional" true))) }}
+{{- end }}
+---
+# The job compares the tokens in this revision's manifest with the current ones.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "weirlog.clientLabels" $ | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+type: Opaque
+data: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- $template := include "weirlog.jobTemplate" (dict
+      "root" $
+      "name" "check"
+      "command" (list "sh" "/etc/weirlog/check.sh")
+      "files" $files
+      "env" $env
+      "variables" $variables) }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- /* `kubectl apply` treats a hook as an ordinary job, whose pod is immutable. */}}
+  name: {{ $name }}{{ if not $connected }}-{{ sha256sum $template | trunc 8 }}{{ end }}
+  labels:
+    {{- include "weirlog.clientLabels" $ | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-{{ $action }}
+    helm.sh/hook-weight: "1"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed,hook-succeeded
+    {{- if not $connected }}
+    argocd.argoproj.io/hook: PreSync
+    {{- end }}
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: {{ $check.timeoutSeconds }}
+  ttlSecondsAfterFinished: 3600
+  template:
+    {{- $template | nindent 4 }}
+{{- end }}
+{{- end }}

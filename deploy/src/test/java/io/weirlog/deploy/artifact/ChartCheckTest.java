@@ -1,0 +1,112 @@
+package io.weirlog.deploy.artifact;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import io.weirlog.deploy.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The job before a change asks the right question, and draws the right conclusion from each answer.
+@Tag("long")
+@Tag("side-by-side")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts of pods are for Linux")
+class ChartCheckTest {
+    private static final String WEIRLOG = """
+            #!/bin/sh
+            case $2 in
+            --config) [ "$ANSWER" != invalid ] ;;
+            --help) [ "$ANSWER" = older ] || echo check-change ;;
+            info) echo '{"feature_level":3}' ;;
+            check-change) echo "$WEIRLOG_BOOTSTRAP_SERVER $*;" && exit "$ANSWER" ;;
+            esac
+            """;
+
+    @TempDir
+    private Path folder;
+
+    /// The running release has four brokers. A numeric answer is the exit code of `weirlog cluster check-change`.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        check          | replicas=5                                    | 0       | 0 | 0,1,2,3,4 --controllers 0,1,2
+        check          | replicas=5                                    | 0       | 0 | --wait 30s;
+        check          | config.shards=2                               | 0       | 0 | --restart 3,2,1,0;
+        check          | config.shards=2 updateStrategy.partition=2    | 0       | 0 | --restart 3,2;
+        check          | config.shards=2 updateStrategy.type=OnDelete  | 0       | 0 | --wait 30s;
+        check          | listeners.client.port=7000                    | 0       | 0 | weirlog:7171 cluster
+        check          | config.shards=2                               | 1       | 1 | REFUSED
+        check          | config.shards=2                               | 3       | 0 | WARNING
+        check          | replicas=3                                    | 3       | 1 | start the cluster first
+        check          | controllers.replicas=1                        | 3       | 1 | start the cluster first
+        check          | config.shard=2                                | invalid | 1 | correct the keys
+        check          | maintenance.pods[0]=weirlog-0                 | 1       | 0 | stops no pod
+        check          | maintenance.pods[0]=weirlog-0 config.shards=2 | 1       | 1 | REFUSED
+        check          | maintenance.pods[0]=weirlog-0 replicas=3      | 1       | 1 | REFUSED
+        check          | image.tag=0.3.0                               | older   | 0 | WARNING
+        check          | image.tag=0.2.0                               | older   | 1 | feature level 3
+        check          | image.tag=0.3.0 replicas=3                    | older   | 1 | still needed
+        check-rollback | replicas=3                                    | 1       | 1 | status=pending-rollback
+        check-rollback | persistence.size=50Gi                         | 0       | 1 | other volumes
+        check-rollback | persistence.size=102400Mi                     | 0       | 0 | --wait 30s;
+        """)
+    void theJobJudgesAChange(String name, String values, String answer, int exitCode, String printed) throws Exception {
+        var next = new Chart(List.of()).upgrade(folder, ("replicas=4 " + values).split(" ", -1));
+        var job = next.get("Job", "weirlog-" + name);
+        var files = mount("weirlog", job, "spec.template.metadata.annotations");
+        mount("weirlog-release", Chart.render("replicas=4").get("ConfigMap", "weirlog"), "data");
+        Files.setPosixFilePermissions(
+                Files.writeString(files.resolve("weirlog"), WEIRLOG), PosixFilePermissions.fromString("rwxr-xr-x"));
+        var builder = new ProcessBuilder("sh", files.resolve("check.sh").toString());
+        builder.environment().clear();
+        builder.environment().putAll(Chart.environment(job, "check", ""));
+        builder.environment().put("PATH", files + ":/usr/bin:/bin");
+        builder.environment().put("ANSWER", answer);
+        try (var run = Run.of(builder)) {
+            assertEquals(exitCode, run.exitCode(), run::output);
+            assertTrue(run.output().contains(printed), run::output);
+        }
+    }
+
+    private Path mount(String name, JsonObject object, String path) throws IOException {
+        var mounted = Files.createDirectory(folder.resolve(name));
+        for (var file : Documents.at(object, path).getAsJsonObject().entrySet()) {
+            Files.writeString(
+                    mounted.resolve(file.getKey().replaceFirst(".*/", "")),
+                    file.getValue().getAsString());
+        }
+        return mounted;
+    }
+
+    @Test
+    void hooksInheritThePlacementOfBrokersUnlessTheyHaveTheirOwn() {
+        var chart = Chart.render(
+                "auth.enabled=true",
+                "tolerations[0].key=streams",
+                "nodeSelector.pool=brokers",
+                "hooks.nodeSelector.pool=jobs",
+                "podAnnotations.team=shop");
+        var pods = chart.documents().stream()
+                .filter(one -> Documents.string(one, "kind").matches("Job|Pod"))
+                .map(one -> one.getAsJsonObject("spec").has("template")
+                        ? Documents.at(one, "spec.template").getAsJsonObject()
+                        : one)
+                .toList();
+        assertEquals(4, pods.size());
+        for (var pod : pods) {
+            assertEquals(Documents.yaml("key: streams"), Documents.objects(pod, "spec.tolerations"));
+            assertEquals("jobs", Documents.string(pod, "spec.nodeSelector.pool"));
+            assertEquals("shop", Documents.string(pod, "metadata.annotations.team"));
+        }
+    }
+}
