@@ -29,10 +29,6 @@ import java.util.OptionalLong;
 ///
 /// @param epoch the partition's current leader epoch
 record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optional<ArchiveCache> cache) {
-    /// Each gap takes an entry in the cache, and a read starts over after a miss. So a read could never pass more gaps
-    /// than the cache holds.
-    private static final int GAPS_PER_READ_MAX = 16;
-
     /// Returns the first readable offset. The archive counts even if the local log has lost the records after it (A7).
     Offset readableStart() {
         var localStart = local.logStartOffset();
@@ -49,7 +45,7 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
 
     CommittedRead read(Offset wanted, int maxBytes, Offset watermark, IsolationLevel isolation) throws IOException {
         var from = wanted;
-        for (int gaps = 1; ; gaps++) {
+        while (true) {
             CommittedRead found;
             Optional<ArchiveHead> head;
             try {
@@ -82,7 +78,8 @@ record TieredLog(TopicPartition id, LeaderEpoch epoch, PartitionLog local, Optio
             if (from.equals(upTo) && from.equals(head.get().end())) {
                 return skipTo(from, head.get().lastEpoch().orElse(epoch), stable);
             }
-            var lastEpoch = gaps < GAPS_PER_READ_MAX ? Optional.<LeaderEpoch>empty() : epochAt(from.plus(-1));
+            // A read starts over after a cache miss, so it could loop forever if the next object evicted this one.
+            var lastEpoch = headAt(from).isPresent() ? epochAt(from.plus(-1)) : Optional.<LeaderEpoch>empty();
             if (lastEpoch.isPresent()) {
                 return skipTo(from, lastEpoch.get(), stable);
             }

@@ -110,6 +110,24 @@ class TieredLogTest {
         }
     }
 
+    /// A small cache may never hold both objects at once.
+    @Test
+    void aGapBeforeAnotherObjectIsPassedWithoutThatObject() throws Exception {
+        assertThrows(NotCachedException.class, () -> read(log, 1));
+        var later = new Offset(30);
+        var contents = new ArchiveHead.Contents("newer", 2, 0, LOCAL_START, 1, 0);
+        log.local().truncateFullyAndStartAt(later);
+        log.local()
+                .tier()
+                .setHead(Optional.of(
+                        new ArchiveHead(Offset.ZERO, later, Optional.of(ARCHIVED), 2, Optional.of(contents))));
+
+        try (var slice =
+                assertInstanceOf(ReadResult.Slice.class, read(log, 1).result()).slice()) {
+            assertEquals(LOCAL_START, slice.nextOffset());
+        }
+    }
+
     /// KAFKA-16780.
     @Test
     void aTransactionThatIsAbortedLaterCostsNoFurtherRequest() throws Exception {
