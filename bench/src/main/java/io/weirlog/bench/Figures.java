@@ -2,6 +2,7 @@ package io.weirlog.bench;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,9 @@ public final class Figures {
     private final String peer;
     private final boolean byRounds;
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
+    private final Map<Cell, Integer> fullRounds = new HashMap<>();
+
+    private record Cell(String row, String contender) {}
 
     /// @param peer the contender that serves as the baseline
     public Figures(List<String> contenders, String peer) {
@@ -39,6 +43,7 @@ public final class Figures {
     public Figures beside(String otherPeer) {
         var compared = new Figures(contenders, otherPeer, byRounds);
         compared.rows.putAll(rows);
+        compared.fullRounds.putAll(fullRounds);
         return compared;
     }
 
@@ -46,6 +51,21 @@ public final class Figures {
         rows.computeIfAbsent(row, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(contender, _ -> new ArrayList<>())
                 .add(value);
+    }
+
+    /// @param isFull whether the processors were full in this round, which the table then says
+    public void add(String row, String contender, double value, boolean isFull) {
+        add(row, contender, value);
+        if (isFull) {
+            fullRounds.merge(new Cell(row, contender), 1, Integer::sum);
+        }
+    }
+
+    /// Adds the rounds of another start of the same contenders.
+    public void addAll(Figures other) {
+        other.rows.forEach((row, byContender) ->
+                byContender.forEach((contender, values) -> values.forEach(value -> add(row, contender, value))));
+        other.fullRounds.forEach((cell, count) -> fullRounds.merge(cell, count, Integer::sum));
     }
 
     /// Prints one row per figure, with each contender's median, its ratio to the peer's, and the range of the samples.
@@ -59,6 +79,11 @@ public final class Figures {
                 if (!contender.equals(peer)) {
                     ratioText(row, contender)
                             .ifPresent(ratio -> line.append(", ").append(ratio));
+                }
+                var full = fullRounds.get(new Cell(row, contender));
+                if (full != null) {
+                    line.append(" [processors full in %d of %d]"
+                            .formatted(full, values(row, contender).size()));
                 }
             }
             out.println(line.append(" |"));

@@ -3,10 +3,13 @@ package io.weirlog.bench.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,12 +24,20 @@ public final class KafkaNodes extends Nodes {
     private static final long FORMAT_SECONDS_MAX = 60;
     private static final long READY_SECONDS_MAX = 120;
     private static final long LOOK_AGAIN_MILLIS = 100;
+    private static final int CLIENT = 0;
+    private static final int CONTROLLER = 1;
+    private static final int PEER = 2;
+    private static final int PORTS_EACH = 3;
     private static final String TRUST_STORE = "ssl.truststore.location";
     private static final String CLUSTER_ID = "d2VpcmxvZy1iZW5jaC0xMg";
 
     private final Map<String, String> settings;
     private final List<Integer> ports;
     private final String heap;
+    /// These ports are advertised at their proxies.
+    private final Set<Integer> delayed = new HashSet<>();
+
+    private int controllers;
 
     public KafkaNodes(Path folder, int nodes) throws IOException {
         this(folder, nodes, Map.of());
@@ -42,7 +53,14 @@ public final class KafkaNodes extends Nodes {
         super(folder, nodes);
         this.heap = heap;
         this.settings = Map.copyOf(settings);
-        this.ports = Ports.free(2 * nodes);
+        this.ports = Ports.free(PORTS_EACH * nodes);
+        this.controllers = nodes;
+    }
+
+    /// Makes node 1 the only controller. This must precede the first start.
+    public KafkaNodes withOneController() {
+        controllers = 1;
+        return this;
     }
 
     /// Returns the settings that encrypt every connection, with certificates like those of Weirlog's nodes.
@@ -138,26 +156,57 @@ public final class KafkaNodes extends Nodes {
     }
 
     private Properties properties(int id) {
-        var voters = IntStream.rangeClosed(1, count())
-                .mapToObj(node -> node + "@127.0.0.1:" + ports.get(2 * node - 1))
+        var voters = IntStream.rangeClosed(1, controllers)
+                .mapToObj(node -> node + "@127.0.0.1:" + port(node, CONTROLLER))
                 .collect(Collectors.joining(","));
-        var own = protocol() + "://" + address(id);
+        var listeners = protocol() + "://127.0.0.1:" + port(id, CLIENT);
+        var advertised = protocol() + "://" + address(id);
+        // Replication gets a listener of its own, so that a proxy sees either clients or peers.
+        if (!delayed.isEmpty()) {
+            listeners += ",PEER://127.0.0.1:" + port(id, PEER);
+            advertised += ",PEER://" + advertised(port(id, PEER));
+        }
+        if (id <= controllers) {
+            listeners += ",CONTROLLER://127.0.0.1:" + port(id, CONTROLLER);
+        }
         var properties = new Properties();
         settings.forEach(properties::setProperty);
-        properties.setProperty("process.roles", "broker,controller");
+        properties.setProperty("process.roles", id <= controllers ? "broker,controller" : "broker");
         properties.setProperty("node.id", Integer.toString(id));
         properties.setProperty("controller.quorum.voters", voters);
-        properties.setProperty("listeners", own + ",CONTROLLER://127.0.0.1:" + ports.get(2 * id - 1));
-        properties.setProperty("advertised.listeners", own);
+        properties.setProperty("listeners", listeners);
+        properties.setProperty("advertised.listeners", advertised);
         properties.setProperty("controller.listener.names", "CONTROLLER");
-        properties.setProperty("inter.broker.listener.name", protocol());
-        properties.setProperty("listener.security.protocol.map", "CONTROLLER:%1$s,%1$s:%1$s".formatted(protocol()));
+        properties.setProperty("inter.broker.listener.name", delayed.isEmpty() ? protocol() : "PEER");
+        properties.setProperty(
+                "listener.security.protocol.map", "CONTROLLER:%1$s,PEER:%1$s,%1$s:%1$s".formatted(protocol()));
         properties.setProperty("log.dirs", folder().resolve("node-" + id).toString());
+        ownSettings(id).forEach(properties::setProperty);
         return properties;
+    }
+
+    private int port(int id, int which) {
+        return ports.get(PORTS_EACH * (id - 1) + which);
+    }
+
+    private String advertised(int port) {
+        return (delayed.contains(port) ? DelayProxy.HOST : "127.0.0.1") + ":" + port;
     }
 
     @Override
     public String address(int id) {
-        return "127.0.0.1:" + ports.get(2 * (id - 1));
+        return advertised(port(id, CLIENT));
+    }
+
+    @Override
+    public List<DelayProxy> delayClients(int id, Duration roundTrip) throws IOException {
+        delayed.add(port(id, CLIENT));
+        return List.of(proxy(port(id, CLIENT), roundTrip));
+    }
+
+    @Override
+    public void delayPeers(int id, Duration roundTrip) throws IOException {
+        delayed.add(port(id, PEER));
+        proxy(port(id, PEER), roundTrip);
     }
 }

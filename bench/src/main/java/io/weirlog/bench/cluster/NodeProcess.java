@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 /// A process whose output goes to a file, so that nothing waits for a reader.
 public final class NodeProcess {
     private static final long STOP_SECONDS_MAX = 20;
+    private static final long EXIT_SECONDS_MAX = 300;
     private static final long LOOK_AGAIN_MILLIS = 2;
 
     private final Process process;
@@ -69,6 +71,31 @@ public final class NodeProcess {
         }
     }
 
+    /// Sends SIGTERM, and fails unless the process exits by itself.
+    public void stopCleanly() throws IOException, InterruptedException {
+        process.destroy();
+        awaitExit();
+    }
+
+    /// Sends SIGKILL, and waits for the process to exit.
+    public void crash() throws IOException, InterruptedException {
+        kill();
+        awaitExit();
+    }
+
+    private void awaitExit() throws IOException, InterruptedException {
+        if (!process.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+            throw new IOException("the process does not exit:\n" + Files.readString(output));
+        }
+    }
+
+    /// Counts the lines of the output that contain this text.
+    public int linesWith(String text) throws IOException {
+        return (int) Files.readAllLines(output).stream()
+                .filter(line -> line.contains(text))
+                .count();
+    }
+
     /// Sends SIGKILL without waiting.
     public void kill() {
         process.destroyForcibly();
@@ -99,12 +126,38 @@ public final class NodeProcess {
     }
 
     public long residentBytes() throws IOException {
-        for (var line : Files.readAllLines(procFolder().resolve("status"))) {
-            if (line.startsWith("VmRSS:")) {
-                return 1024 * Long.parseLong(line.replaceAll("[^0-9]", ""));
+        return 1024 * number(procFolder().resolve("status"), "VmRSS:");
+    }
+
+    /// Returns the bytes that the process has read from disks, without those from the page cache.
+    public long diskReadBytes() throws IOException {
+        return number(procFolder().resolve("io"), "read_bytes:");
+    }
+
+    /// Returns the bytes of files that each running thread has made dirty.
+    public Map<Path, Long> writtenBytesByThread() throws IOException {
+        var written = new HashMap<Path, Long>();
+        try (var threads = Files.newDirectoryStream(procFolder().resolve("task"))) {
+            for (var thread : threads) {
+                try {
+                    written.put(thread, number(thread.resolve("io"), "write_bytes:"));
+                } catch (IOException e) {
+                    if (Files.exists(thread)) {
+                        throw e;
+                    }
+                }
             }
         }
-        throw new IOException("no VmRSS of process " + process.pid());
+        return written;
+    }
+
+    private static long number(Path file, String label) throws IOException {
+        for (var line : Files.readAllLines(file)) {
+            if (line.startsWith(label)) {
+                return Long.parseLong(line.replaceAll("[^0-9]", ""));
+            }
+        }
+        throw new IOException("no " + label + " in " + file);
     }
 
     /// Triggers a full garbage collection, and returns the heap bytes still in use.

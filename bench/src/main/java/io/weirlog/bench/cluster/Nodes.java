@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,10 +16,14 @@ import java.util.stream.IntStream;
 /// Nodes of one cluster, each a process, numbered from 1 on.
 public abstract class Nodes implements AutoCloseable {
     private static final Polling DELETION = new Polling(120, 100);
+    private static final long EVICTION_SECONDS_MAX = 300;
 
     private final Path folder;
     private final int count;
     private final TreeMap<Integer, NodeProcess> running = new TreeMap<>();
+    private final Map<Integer, Map<String, String>> ownSettings = new TreeMap<>();
+    private final Map<Integer, Map<String, String>> environments = new TreeMap<>();
+    private final List<DelayProxy> proxies = new ArrayList<>();
 
     Nodes(Path folder, int count) {
         this.folder = folder;
@@ -32,6 +37,44 @@ public abstract class Nodes implements AutoCloseable {
 
     /// Returns a node's client address.
     public abstract String address(int id);
+
+    /// Puts proxies before a node's ports for clients, and returns them. This must precede the first start.
+    public List<DelayProxy> delayClients(int id, Duration roundTrip) throws IOException {
+        throw new UnsupportedOperationException("these nodes advertise no address");
+    }
+
+    /// Puts a proxy before a node's port for replication. This must precede the first start.
+    public void delayPeers(int id, Duration roundTrip) throws IOException {
+        throw new UnsupportedOperationException("these nodes do not replicate");
+    }
+
+    final DelayProxy proxy(int port, Duration roundTrip) throws IOException {
+        proxies.add(new DelayProxy(port, roundTrip));
+        return proxies.getLast();
+    }
+
+    /// Gives one node a setting that overrides all others. This must precede the first start.
+    public final void configure(int id, String key, String value) {
+        ownSettings(id).put(key, value);
+    }
+
+    final Map<String, String> ownSettings(int id) {
+        return ownSettings.computeIfAbsent(id, _ -> new TreeMap<>());
+    }
+
+    final void setEnvironment(int id, Map<String, String> variables) {
+        environments.put(id, variables);
+    }
+
+    /// Syncs the files of a node whose paths end in a match of the glob, and drops them from the page cache.
+    public final void evict(int id, String glob) throws IOException, InterruptedException {
+        var data = folder.resolve("node-" + id).toString();
+        var command =
+                new ArrayList<>(List.of("find", data, "-ignore_readdir_race", "-type", "f", "-path", "*/" + glob));
+        command.addAll(
+                List.of("-exec", "dd", "of={}", "oflag=nocache", "conv=nocreat,notrunc,fdatasync", "count=0", ";"));
+        NodeProcess.start(command, Map.of(), folder.resolve("evict.out")).awaitEnd(EVICTION_SECONDS_MAX);
+    }
 
     /// The addresses of all nodes, separated by commas.
     public final String addresses() {
@@ -48,7 +91,9 @@ public abstract class Nodes implements AutoCloseable {
     }
 
     final void launch(int id, List<String> command, Map<String, String> environment) throws IOException {
-        running.put(id, NodeProcess.start(command, environment, folder.resolve("node-" + id + ".out")));
+        var all = new TreeMap<>(environment);
+        all.putAll(environments.getOrDefault(id, Map.of()));
+        running.put(id, NodeProcess.start(command, all, folder.resolve("node-" + id + ".out")));
     }
 
     public final NodeProcess process(int id) {
@@ -76,5 +121,6 @@ public abstract class Nodes implements AutoCloseable {
     @Override
     public final void close() {
         running.values().forEach(NodeProcess::kill);
+        proxies.forEach(DelayProxy::close);
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.bench.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class WeirlogNodes extends Nodes {
     private static final long READY_SECONDS_MAX = 300;
 
     private static final int PORTS_EACH = 4;
+    private static final String CLIENT_HOST = "client.advertised.host";
     /// This JVM option selects another checkout's `deploy/target/weirlog` as the program to run.
     private static final Pattern OTHER_BUILD = Pattern.compile("-Dweirlog\\.build=(\\S+)");
 
@@ -69,7 +71,7 @@ public final class WeirlogNodes extends Nodes {
                 "tls.ca", folder.resolve("ca.crt").toString());
     }
 
-    private static Path launcher() {
+    static Path launcher() {
         return Path.of(System.getProperty("weirlog.launcher", "weirlog"));
     }
 
@@ -114,6 +116,7 @@ public final class WeirlogNodes extends Nodes {
             all.put("kafka.port", Integer.toString(port(id, 3)));
         }
         all.put("controller.quorum", quorum());
+        all.putAll(ownSettings(id));
         var command = new ArrayList<>(List.of(launcher().toString(), "server"));
         all.forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
         var environment = new TreeMap<>(home());
@@ -144,13 +147,30 @@ public final class WeirlogNodes extends Nodes {
 
     @Override
     public String address(int id) {
-        return "127.0.0.1:" + port(id, 0);
+        return clientHost(id) + ":" + port(id, 0);
+    }
+
+    private String clientHost(int id) {
+        return ownSettings(id).getOrDefault(CLIENT_HOST, "127.0.0.1");
+    }
+
+    @Override
+    public List<DelayProxy> delayClients(int id, Duration roundTrip) throws IOException {
+        configure(id, CLIENT_HOST, DelayProxy.HOST);
+        ownSettings(id).putIfAbsent("internal.advertised.host", "127.0.0.1");
+        return List.of(proxy(port(id, 0), roundTrip), proxy(port(id, 3), roundTrip));
+    }
+
+    @Override
+    public void delayPeers(int id, Duration roundTrip) throws IOException {
+        configure(id, "internal.advertised.host", DelayProxy.HOST);
+        proxy(port(id, 1), roundTrip);
     }
 
     /// Returns the comma-separated addresses of the Kafka ports.
     public String kafkaAddresses() {
         return IntStream.rangeClosed(1, roles.size())
-                .mapToObj(id -> "127.0.0.1:" + port(id, 3))
+                .mapToObj(id -> clientHost(id) + ":" + port(id, 3))
                 .collect(Collectors.joining(","));
     }
 

@@ -61,19 +61,32 @@ public final class ArchiveLoad extends Benchmark {
     @Option(names = "--directory", description = "For the nodes' data and the stores, instead of a temporary folder.")
     private Optional<Path> directory = Optional.empty();
 
+    @Option(names = "--store-directory", description = "For the stores of append and read, apart from the nodes' disk.")
+    private Optional<Path> storeDirectory = Optional.empty();
+
+    @Option(names = "--only", split = ",", paramLabel = "CONTENDER", description = "The contenders of append.")
+    private List<String> only = ArchiveRates.APPENDERS;
+
     public static void main(String[] arguments) {
         System.exit(new ArchiveLoad().execute(arguments));
     }
 
     @Override
     protected void run() throws Exception {
+        if (!ArchiveRates.APPENDERS.containsAll(only)) {
+            throw new IllegalArgumentException("--only takes some of " + String.join(", ", ArchiveRates.APPENDERS));
+        }
         for (var each : cases) {
             System.out.printf(
                     "## %s: heap %s; medians (lowest–highest)%n%n", each.name().toLowerCase(Locale.ROOT), heap);
             try (var folder = TemporaryDirectory.in(directory)) {
                 var times = new ArchiveTimes(folder.path(), heap, rounds);
                 switch (each) {
-                    case APPEND, READ -> besideKafka(each, folder.path());
+                    case APPEND, READ -> {
+                        try (var stores = TemporaryDirectory.in(storeDirectory.or(() -> directory))) {
+                            besideKafka(each, folder.path(), stores.path());
+                        }
+                    }
                     case FIRST -> times.firstRecord(Duration.ofMillis(delayMillis));
                     case WIPED -> times.wipedReplica(histories);
                     case START -> times.start(objects);
@@ -83,15 +96,15 @@ public final class ArchiveLoad extends Benchmark {
         }
     }
 
-    private void besideKafka(Case measured, Path folder) throws Exception {
-        var store = Files.createDirectory(folder.resolve("store"));
+    private void besideKafka(Case measured, Path folder, Path stores) throws Exception {
+        var store = Files.createDirectory(stores.resolve("weirlog"));
         var settings =
                 Map.of("archive.url", store.toString(), "archive.cache.bytes", Math.ceilDiv(readMebibytes, 2) + "MiB");
         try (var weirlog = TieredCluster.ofWeirlog(folder.resolve("weirlog"), 1, heap, settings);
-                var kafka = TieredCluster.ofKafka(folder.resolve("kafka"), heap)) {
+                var kafka = TieredCluster.ofKafka(folder.resolve("kafka"), stores.resolve("kafka"), heap)) {
             var rates = new ArchiveRates(weirlog, kafka, store, rounds);
             if (measured == Case.APPEND) {
-                rates.append(appendMebibytes);
+                rates.append(only, appendMebibytes);
             } else {
                 rates.read(readPartitions, readMebibytes);
             }

@@ -10,6 +10,8 @@ import java.util.Map;
 ///
 /// @param store Weirlog's archive directory
 record ArchiveRates(TieredCluster weirlog, TieredCluster kafka, Path store, int rounds) {
+    static final List<String> APPENDERS = List.of(Contenders.PAGE_CACHE, Contenders.FSYNC, Contenders.KAFKA);
+
     private static final String PLAIN = "without";
     private static final String UPLOADING = "while uploading";
     private static final int APPEND_PARTITIONS = 2;
@@ -19,11 +21,11 @@ record ArchiveRates(TieredCluster weirlog, TieredCluster kafka, Path store, int 
     private static final String RATE = "archived records, MiB/s";
     private static final String HEAP = "live heap after the read, MiB";
 
-    void append(int mebibytes) throws Exception {
+    void append(List<String> names, int mebibytes) throws Exception {
         var figures = Figures.comparedByRounds(List.of(PLAIN, UPLOADING), PLAIN);
         for (int round = 0; round <= rounds; round++) {
             var kept = round == 0 ? new Figures(List.of(), PLAIN) : figures;
-            for (var name : List.of("weirlog page-cache", "weirlog fsync", "kafka")) {
+            for (var name : names) {
                 for (var turn : round % 2 == 0 ? List.of(PLAIN, UPLOADING) : List.of(UPLOADING, PLAIN)) {
                     append(name, turn, (name + round + turn).replace(' ', '_'), mebibytes, kept);
                 }

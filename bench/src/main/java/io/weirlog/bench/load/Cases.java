@@ -1,6 +1,7 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.Figures;
+import io.weirlog.bench.ProcessorUse;
 import io.weirlog.bench.cluster.ThreadUse;
 import io.weirlog.bench.load.Contender.Writing;
 import io.weirlog.record.Compression;
@@ -46,6 +47,10 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     /// This pause lets the previous transaction finish completely.
     private static final Duration COMMIT_APART = Duration.ofMillis(50);
 
+    Cases withPartitions(int count) {
+        return new Cases(figures, nodes, count, acks, compression, idempotent);
+    }
+
     Writing writing(Duration linger, int batchBytes) {
         return new Writing(acks, compression, linger, batchBytes, idempotent);
     }
@@ -63,9 +68,13 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     /// measurement, which gets the same pages of memory: in a virtual machine a page's first use can cost ten
     /// times as much.
     private void withTopic(Contender contender, int recordBytes, Use use) throws Exception {
+        withTopic(contender, recordBytes, 0, use);
+    }
+
+    private void withTopic(Contender contender, int recordBytes, int keys, Use use) throws Exception {
         var topic = "load-" + TOPICS.incrementAndGet();
         contender.createTopic(topic, partitions, nodes);
-        use.of(new Workload(contender, topic, recordBytes));
+        use.of(new Workload(contender, topic, recordBytes, keys));
         contender.deleteTopic(topic);
         contender.nodes().awaitGone(topic);
     }
@@ -97,15 +106,19 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     /// Measures write throughput, then read throughput.
     void throughput(String name, Contender contender, int recordBytes, int mebibytes) throws Exception {
+        throughput(name, contender, recordBytes, 0, mebibytes);
+    }
+
+    void throughput(String name, Contender contender, int recordBytes, int keys, int mebibytes) throws Exception {
         var records = records(mebibytes, recordBytes);
-        withTopic(contender, recordBytes, workload -> {
+        withTopic(contender, recordBytes, keys, workload -> {
             var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
-            add("produce " + recordBytes + " B", name, workload.produce(writing, records));
+            add(keysRow(keys) + "produce " + recordBytes + " B", name, workload.produce(writing, records));
             var read = workload.consume(records);
             for (var i = 1; i < READINGS; i++) {
                 read = read.plus(workload.consume(records));
             }
-            add("consume " + recordBytes + " B", name, read);
+            add(keysRow(keys) + "consume " + recordBytes + " B", name, read);
         });
     }
 
@@ -135,14 +148,23 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     }
 
     void latency(String name, Contender contender, int recordBytes, int rate, Duration measured) throws Exception {
-        withTopic(contender, recordBytes, workload -> {
+        latency(name, contender, recordBytes, 0, rate, measured);
+    }
+
+    void latency(String name, Contender contender, int recordBytes, int keys, int rate, Duration measured)
+            throws Exception {
+        withTopic(contender, recordBytes, keys, workload -> {
             var before = ThreadUse.of(contender.nodes());
+            var machineBefore = ProcessorUse.now();
             var micros = workload.latency(writingAtOnce(), rate, LATENCY_LEAD, measured);
+            var machine = ProcessorUse.now();
+            var isFull = machine.isFullSince(machineBefore);
             var used = ThreadUse.of(contender.nodes()).since(before);
-            var row = latencyRow(recordBytes, rate);
-            figures.add(row + "p50 ms", name, micros.getValueAtPercentile(50) / 1e3);
-            figures.add(row + "p99 ms", name, micros.getValueAtPercentile(99) / 1e3);
-            figures.add(row + "p99.9 ms", name, micros.getValueAtPercentile(99.9) / 1e3);
+            var row = keysRow(keys) + latencyRow(recordBytes, rate);
+            figures.add(row + "p50 ms", name, micros.getValueAtPercentile(50) / 1e3, isFull);
+            figures.add(row + "p99 ms", name, micros.getValueAtPercentile(99) / 1e3, isFull);
+            figures.add(row + "p99.9 ms", name, micros.getValueAtPercentile(99.9) / 1e3, isFull);
+            figures.add(row + "% of the processors busy", name, machine.busyPercentSince(machineBefore));
             addUse(row, name, used, rate * LATENCY_LEAD.plus(measured).toSeconds() * nodes);
         });
     }
@@ -162,6 +184,10 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
                         (double) use.switches() / appends);
             }
         });
+    }
+
+    private static String keysRow(int keys) {
+        return keys == 0 ? "" : keys + " keys: ";
     }
 
     static String latencyRow(int recordBytes, int rate) {

@@ -22,6 +22,8 @@ interface Contender extends AutoCloseable {
 
         void send(int partition, byte[] value, Outcome outcome);
 
+        void send(byte[] key, byte[] value, Outcome outcome);
+
         /// Waits until all records are acknowledged or have failed.
         void flush();
 

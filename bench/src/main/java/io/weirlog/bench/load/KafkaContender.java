@@ -43,7 +43,7 @@ final class KafkaContender implements Contender {
     private final Map<String, Object> config;
     private final Admin admin;
 
-    private KafkaContender(Nodes nodes, Map<String, Object> config, Map<String, String> topicConfigs) {
+    KafkaContender(Nodes nodes, Map<String, Object> config, Map<String, String> topicConfigs) {
         this.nodes = nodes;
         this.topicConfigs = topicConfigs;
         this.config = config;
@@ -58,10 +58,16 @@ final class KafkaContender implements Contender {
             throws IOException, InterruptedException {
         var settings = brokerSettings(count);
         settings.putAll(tls ? KafkaNodes.tls(folder.resolve("tls")) : Map.of());
-        SETTING.matcher(more).results().forEach(setting -> settings.put(setting.group(1), setting.group(2)));
+        settings.putAll(settingsIn(more));
         var nodes = new KafkaNodes(folder, count, settings);
         nodes.startAll();
         return nodes;
+    }
+
+    static Map<String, String> settingsIn(String options) {
+        return SETTING.matcher(options)
+                .results()
+                .collect(Collectors.toMap(one -> one.group(1), one -> one.group(2), (_, last) -> last));
     }
 
     static Map<String, String> brokerSettings(int count) {
@@ -109,6 +115,10 @@ final class KafkaContender implements Contender {
         configs.put("min.insync.replicas", Integer.toString(Contender.minInSync(replicas)));
         var wanted = new NewTopic(topic, partitions, (short) replicas).configs(configs);
         admin.createTopics(List.of(wanted)).all().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        awaitLeaders(topic, partitions);
+    }
+
+    void awaitLeaders(String topic, int partitions) throws Exception {
         new Polling(ANSWER_SECONDS_MAX, 50).until(topic + " has leaders", () -> isLed(topic, partitions));
     }
 
@@ -172,6 +182,11 @@ final class KafkaContender implements Contender {
             }
 
             @Override
+            public void send(byte[] key, byte[] value, Outcome outcome) {
+                var _ = producer.send(new ProducerRecord<>(topic, key, value), outcome);
+            }
+
+            @Override
             public void flush() {
                 producer.flush();
             }
@@ -214,7 +229,7 @@ final class KafkaContender implements Contender {
         };
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer(String topic) {
+    KafkaConsumer<byte[], byte[]> consumer(String topic) {
         var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         var partitions = consumer.partitionsFor(topic).stream()
                 .map(one -> new TopicPartition(topic, one.partition()))

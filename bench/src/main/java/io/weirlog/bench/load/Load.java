@@ -50,6 +50,16 @@ public final class Load extends Benchmark {
     @Option(names = "--rounds", defaultValue = "11", description = "Default ${DEFAULT-VALUE}.")
     private int rounds;
 
+    @Option(names = "--starts", defaultValue = "1", description = "How often new clusters run all rounds; default 1.")
+    private int starts;
+
+    @Option(
+            names = "--keys",
+            split = ",",
+            defaultValue = "0",
+            description = "Numbers of distinct keys for throughput and latency; default 0, for none.")
+    private List<Integer> keyCounts = List.of();
+
     @Option(names = "--record-bytes", split = ",", defaultValue = "100,1024", description = "Sizes of record values.")
     private List<Integer> recordBytes = List.of();
 
@@ -76,6 +86,9 @@ public final class Load extends Benchmark {
 
     @Option(names = "--partitions", defaultValue = "6", description = "Default ${DEFAULT-VALUE}.")
     private int partitions;
+
+    @Option(names = "--throughput-partitions", description = "Replaces --partitions for throughput.")
+    private Optional<Integer> throughputPartitions = Optional.empty();
 
     @Option(names = "--rate", split = ",", defaultValue = "1000,5000", description = "Records per second for latency.")
     private List<Integer> rates = List.of();
@@ -120,6 +133,17 @@ public final class Load extends Benchmark {
     }
 
     private void runIn(Optional<Path> place) throws Exception {
+        var all = Figures.comparedByRounds(only, only.getLast());
+        for (var start = 1; start <= starts; start++) {
+            all.addAll(startAndMeasure(place));
+        }
+        if (starts > 1) {
+            System.out.printf("%nThe rounds of all %d starts:%n%n", starts);
+            all.print(System.out);
+        }
+    }
+
+    private Figures startAndMeasure(Optional<Path> place) throws Exception {
         var figures = Figures.comparedByRounds(only, only.getLast());
         var measured = new Cases(
                 figures,
@@ -147,23 +171,30 @@ public final class Load extends Benchmark {
                 "%d nodes, %d partitions, acks=%s, idempotent=%s, compression=%s; medians of %d rounds of %d MiB"
                         + " (lowest–highest); ×: of the last column in the same round, median (95 %% confidence)%n%n",
                 nodes, partitions, acks, idempotent, compression, rounds, mebibytes);
+        throughputPartitions.ifPresent(count -> System.out.printf("Throughput has %d partitions.%n%n", count));
         figures.print(System.out);
+        return figures;
     }
 
     private void measure(Contenders contenders, Cases measured) throws Exception {
         if (cases.contains(Case.THROUGHPUT)) {
+            var spread = measured.withPartitions(throughputPartitions.orElse(partitions));
             for (var bytes : recordBytes) {
-                contenders.inRounds(
-                        "throughput", rounds, (name, one) -> measured.throughput(name, one, bytes, mebibytes));
+                for (var keys : keyCounts) {
+                    contenders.inRounds(
+                            "throughput", rounds, (name, one) -> spread.throughput(name, one, bytes, keys, mebibytes));
+                }
             }
         }
         if (cases.contains(Case.LATENCY)) {
             var duration = Duration.ofSeconds(latencySeconds);
             for (var rate : rates) {
-                contenders.inRounds(
-                        "latency",
-                        rounds,
-                        (name, one) -> measured.latency(name, one, recordBytes.getLast(), rate, duration));
+                for (var keys : keyCounts) {
+                    contenders.inRounds(
+                            "latency",
+                            rounds,
+                            (name, one) -> measured.latency(name, one, recordBytes.getLast(), keys, rate, duration));
+                }
             }
         }
         if (cases.contains(Case.TRANSACTIONS)) {

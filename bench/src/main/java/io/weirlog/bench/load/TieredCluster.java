@@ -43,15 +43,13 @@ record TieredCluster(KafkaContender kafka, Contender own) implements AutoCloseab
                 KafkaContender.withWeirlog(nodes, "page-cache"), new WeirlogContender(nodes, "page-cache"));
     }
 
-    static TieredCluster ofKafka(Path folder, String heap) throws Exception {
+    static TieredCluster ofKafka(Path folder, Path store, String heap) throws Exception {
         var settings = KafkaContender.brokerSettings(1);
         settings.put("remote.log.storage.system.enable", "true");
         settings.put(
                 "remote.log.storage.manager.class.name",
                 "org.apache.kafka.server.log.remote.storage.LocalTieredStorage");
-        settings.put(
-                "rsm.config.dir",
-                Files.createDirectories(folder.resolveSibling("kafka-store")).toString());
+        settings.put("rsm.config.dir", Files.createDirectories(store).toString());
         settings.put("remote.log.metadata.manager.listener.name", "PLAINTEXT");
         settings.put("rlmm.config.remote.log.metadata.topic.replication.factor", "1");
         settings.put("rlmm.config.remote.log.metadata.topic.min.isr", "1");

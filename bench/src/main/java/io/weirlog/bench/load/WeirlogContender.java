@@ -123,6 +123,11 @@ final class WeirlogContender implements Contender {
             }
 
             @Override
+            public void send(byte[] key, byte[] value, Outcome outcome) {
+                producer.send(ProducerRecord.of(topic, key, value), outcome);
+            }
+
+            @Override
             public void flush() {
                 producer.flush(Duration.ofMinutes(2));
             }

@@ -1,12 +1,14 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.load.Contender.Writing;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /// One kind of load on one topic.
@@ -22,8 +24,18 @@ final class Workload {
     private final Contender contender;
     private final String topic;
     private final byte[][] values;
+    /// The array is empty if records have no keys.
+    private final byte[][] keys;
 
     Workload(Contender contender, String topic, int valueBytes) {
+        this(contender, topic, valueBytes, 0);
+    }
+
+    /// @param keys how many distinct keys the records take in turn, where the producer chooses the partition
+    Workload(Contender contender, String topic, int valueBytes, int keys) {
+        this.keys = IntStream.range(0, keys)
+                .mapToObj(key -> ("key-" + key).getBytes(StandardCharsets.UTF_8))
+                .toArray(byte[][]::new);
         this.contender = contender;
         this.topic = topic;
         this.values = new byte[VALUES][valueBytes];
@@ -43,7 +55,15 @@ final class Workload {
 
     /// Writes at full speed. The producer chooses the partitions.
     Measured produce(Writing writing, long records) {
-        return produce(writing, records, (writer, i, outcome) -> writer.send(value(i), outcome));
+        return produce(writing, records, this::send);
+    }
+
+    private void send(Contender.Writer writer, long index, Outcome outcome) {
+        if (keys.length == 0) {
+            writer.send(value(index), outcome);
+        } else {
+            writer.send(keys[(int) (index % keys.length)], value(index), outcome);
+        }
     }
 
     /// Writes at full speed, round-robin over the partitions, as many distinct keys would.
@@ -114,7 +134,7 @@ final class Workload {
             for (var i = 0L; i < first + count; i++) {
                 var dueNanos = beganNanos + i * TimeUnit.SECONDS.toNanos(1) / recordsPerSecond;
                 awaitNanos(dueNanos);
-                writer.send(value(i), i < first ? untimed : new Timed(histogram, failure, dueNanos));
+                send(writer, i, i < first ? untimed : new Timed(histogram, failure, dueNanos));
             }
             writer.flush();
             untimed.requireSuccess(first);
