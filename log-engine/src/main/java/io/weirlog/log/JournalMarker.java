@@ -32,8 +32,8 @@ public final class JournalMarker {
             var expectedBytes = Long.parseLong(name.substring(PREFIX.length()));
             if (foundBytes < expectedBytes) {
                 throw new IOException(folder.resolve(Journal.FILE) + " is missing or shortened (" + foundBytes + " of "
-                        + expectedBytes + " bytes), so acknowledged records may be lost. Restore it, or delete " + name
-                        + " and generation.* beside it to continue as an older copy");
+                        + expectedBytes + " bytes), so acknowledged records may be lost. Restore it, or run"
+                        + " `weirlog disk accept-loss journal` to continue as an older copy");
             }
         }
     }

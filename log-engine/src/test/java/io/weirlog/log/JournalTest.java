@@ -298,7 +298,7 @@ class JournalTest {
 
         for (var start = 0; start < 2; start++) {
             var refusal = assertThrows(IOException.class, () -> JournalReplay.run(disk, FOLDER, true));
-            assertTrue(refusal.toString().contains("delete needs-journal.262144 "), refusal.toString());
+            assertTrue(refusal.toString().contains("accept-loss journal"), refusal.toString());
         }
 
         disk.delete(FOLDER.resolve("needs-journal.262144"));

@@ -133,7 +133,7 @@ class QuorumFaultsTest {
         tearLastEntry(servers.dataDir(node));
         var refused = servers.launch(node);
         assertNotEquals(0, refused.exitCode(), refused::output);
-        var remedy = "remove the voter, move its metadata directory away and add it again";
+        var remedy = "remove the voter, run `weirlog metadata set-aside` and add it again";
         assertTrue(refused.output().contains(remedy), refused::output);
 
         var bootstrap = servers.address(others(node).getFirst());

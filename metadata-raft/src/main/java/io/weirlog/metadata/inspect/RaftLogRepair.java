@@ -67,7 +67,7 @@ public final class RaftLogRepair {
                 .map(all -> all.leaving().size() > 1 ? all.leaving() : all.voters());
         if (voters.isPresent()) {
             throw new MetadataFilesException(
-                    "this voter is one of several (%s), and could lose entries that it has acknowledged; remove it (weirlog controller remove), move its metadata directory away, and add it again"
+                    "this voter is one of several (%s), and could lose entries that it has acknowledged; remove it (weirlog controller remove), run `weirlog metadata set-aside`, and add it again"
                             .formatted(voters.get()));
         }
     }

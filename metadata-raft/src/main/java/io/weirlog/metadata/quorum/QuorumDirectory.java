@@ -160,7 +160,7 @@ final class QuorumDirectory implements AutoCloseable {
             throw refused(
                     Reason.REMOVED_FROM_QUORUM,
                     "belongs to a voter that was removed from the quorum",
-                    "; take \"controller\" out of the node's roles, or move the directory away and add the node again");
+                    "; take \"controller\" out of the node's roles, or run `weirlog metadata set-aside` and add the node again");
         }
         if (VoterMark.FORCING.isIn(config.directory())) {
             throw refused(

@@ -191,7 +191,7 @@ public final class RatisNode implements AutoCloseable {
         for (var cause : causes) {
             if (cause instanceof DamagedStateException || isLogDamage(cause)) {
                 var message = "this voter's metadata is damaged (" + cause.getMessage()
-                        + "); in a quorum of several, remove the voter, move its metadata directory away and add it again; a single voter's"
+                        + "); in a quorum of several, remove the voter, run `weirlog metadata set-aside` and add it again; a single voter's"
                         + " torn end is cut by: weirlog metadata repair";
                 return new QuorumStartException(Reason.STATE_DAMAGED, message, error);
             }

@@ -28,7 +28,7 @@ public record DirectoryListing(List<String> inUse, List<String> deleted, List<St
     static final Pattern FAILED_SYNCS = Pattern.compile("failed-syncs\\.([0-9]{1,9})");
 
     /// See [DirectoryGenerations].
-    static final Pattern GENERATION = Pattern.compile("generation\\.([1-9][0-9]{0,17})");
+    public static final Pattern GENERATION = Pattern.compile("generation\\.([1-9][0-9]{0,17})");
 
     /// See [HistoryMarks].
     static final Pattern HISTORY = Pattern.compile("history\\.([0-9a-f.]+)");

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// Puts aside partition directories that the metadata do not know, or whose log is damaged. They are renamed, never
 /// deleted: metadata that were lost or came from the wrong place must not cost anybody's data (M3). An operator deletes
 /// them, by hand or with their topic.
-final class StrayDirectories {
+public final class StrayDirectories {
     private static final int STRAYS_OF_A_NAME_MAX = 1000;
     private static final Pattern STRAY = Pattern.compile(".*\\.stray[0-9]*");
     /// An empty file of this name keeps a stray directory from being deleted with its topic.
@@ -23,7 +23,7 @@ final class StrayDirectories {
 
     /// Renames `orders-3` to `orders-3.stray`, or to `orders-3.stray1` and so on if that is taken. A topic name that
     /// leaves no room for the suffix is shortened: `very-long~-3.stray`.
-    static Path quarantine(Storage storage, Path root, String name) throws IOException {
+    public static Path quarantine(Storage storage, Path root, String name) throws IOException {
         for (var attempt = 0; attempt < STRAYS_OF_A_NAME_MAX; attempt++) {
             var suffix = ".stray" + (attempt == 0 ? "" : attempt);
             var stray = root.resolve(withRoomFor(suffix, name) + suffix);

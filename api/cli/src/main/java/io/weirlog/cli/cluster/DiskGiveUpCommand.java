@@ -30,7 +30,7 @@ final class DiskGiveUpCommand extends OutputCommand {
         if (ids.isEmpty()) {
             throw new CommandFailed("no node in " + home + " has lost " + lost
                     + ": the directory is still there, is given up already, or was never this node's."
-                    + " Unmount or rename a broken directory first");
+                    + " Unmount a broken directory first, or run `weirlog disk set-aside`");
         }
         var json = new JsonObject();
         json.add("directory_ids", ids);

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
             MetadataHashCommand.class,
             MetadataExportCommand.class,
             MetadataRepairCommand.class,
-            MetadataForceSingleCommand.class
+            MetadataForceSingleCommand.class,
+            RepairCommands.SetMetadataAside.class
         })
 public final class MetadataCommand {
     static final String DIRECTORY = "A controller's data directory. It is only read, so the node may be running.";

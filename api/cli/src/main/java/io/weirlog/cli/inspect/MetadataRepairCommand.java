@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Truncate the torn tail of the metadata log of a cluster's only controller. Keeps a copy.",
             "Use it if the node does not start after a power loss. With several controllers, remove the node instead,"
-                    + " move its metadata directory away, and add it again."
+                    + " run `weirlog metadata set-aside`, and add it again."
         })
 final class MetadataRepairCommand extends OutputCommand {
     @Parameters(paramLabel = "DIR", description = "The data directory of a stopped node.")

@@ -46,7 +46,7 @@ class ControllerDrillsTest extends DrillBase {
     @Drill(of = "controllers.md#when-a-controller-comes-back-from-an-older-copy")
     @Drill(
             of = LOST_DISK,
-            runs = {"controller remove", "controller add"})
+            runs = {"metadata set-aside", "controller remove", "controller add"})
     void anOlderCopyReturnsWithAListThatDoesNotNameIt() throws Exception {
         begin(cluster(3, 3));
         topics.create(ORDERS, Map.of(), 3, 1);
@@ -58,7 +58,7 @@ class ControllerDrillsTest extends DrillBase {
         replace(dataDir(3), copy);
         nodes.withControllers(2).with(3, ConfigKeys.ROLES, "broker,controller");
 
-        moveAway(dataDir(3).resolve(operator.named("metadata")));
+        operator.run("metadata set-aside", DATA, dataDir(3));
         var started = launch(3);
         operator.awaitSuccess("controller remove");
         operator.awaitSuccess("controller add", "node-3:7173", address);

@@ -41,7 +41,9 @@ class DirectoryDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = MISSING, runs = "disk give-up")
+    @Drill(
+            of = MISSING,
+            runs = {"disk give-up", "disk set-aside"})
     void aDirectoryIsGivenUpAndFoundLater() throws Exception {
         var disks = beginWithTwoDisks();
         var lost = disks.getFirst();
@@ -62,7 +64,7 @@ class DirectoryDrillsTest extends DrillBase {
                 .restart(2);
         awaitProblem("FAILED_DIRECTORIES");
         nodes.stop(2);
-        Files.move(unwanted, Path.of(unwanted + operator.named(".stray")));
+        operator.run("disk set-aside", "LOG", unwanted);
         nodes.start(2);
 
         topics.assertContinues(ORDERS, 0, 10);
@@ -71,6 +73,9 @@ class DirectoryDrillsTest extends DrillBase {
 
     @Test
     @Drill(of = OLDER)
+    @Drill(
+            of = "disks.md#repairing-files",
+            runs = {"disk set-aside", "disk copy", "disk delete-stray"})
     void anOlderCopyStartsBeforeTheCompleteReplica() throws Exception {
         begin(cluster(3, 1));
         topics.create(ORDERS, Map.of("min.insync.replicas", "2"), 2, 3);
@@ -81,7 +86,9 @@ class DirectoryDrillsTest extends DrillBase {
         nodes.stop(3);
         nodes.stop(2);
 
-        replace(dataDir(2), copy);
+        operator.run("disk set-aside", "PATH", dataDir(2));
+        operator.run("disk copy", "FROM", copy, "TO", dataDir(2));
+        operator.run("disk delete-stray", "PATH", dataDir(2).resolve(operator.named("all.removed1")));
         nodes.start(2);
         topics.assertContinues("single", 0, 5);
         awaitProblem("LEADERLESS_PARTITIONS");
@@ -92,7 +99,7 @@ class DirectoryDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = "disks.md#syncs")
+    @Drill(of = "disks.md#syncs", runs = "disk accept-loss")
     void aJournalIsMissing() throws Exception {
         var partitions = beginWithTwoDisks().getFirst().resolve("partitions");
         nodes.stop(2);
@@ -101,11 +108,7 @@ class DirectoryDrillsTest extends DrillBase {
         awaitProblem("FAILED_DIRECTORIES");
 
         nodes.stop(2);
-        for (var names : List.of("needs-journal.*", "generation.*")) {
-            for (var file : find(partitions, operator.named(names))) {
-                Files.delete(file);
-            }
-        }
+        operator.run("disk accept-loss", "DIR", partitions.resolve(".."));
         nodes.start(2);
 
         topics.assertContinues(ORDERS, 0, 10);

@@ -68,6 +68,7 @@ class LogDrillsTest extends DrillBase {
 
     @Test
     @Drill(of = MISSING, runs = "topic elect-leaders")
+    @Drill(of = "disks.md#repairing-files", runs = "disk copy")
     void oneMissingLogIsRestoredAndAnotherYieldsToALaggingReplica() throws Exception {
         stopTheLastCompleteReplica(List.of(ORDERS, "restored"));
         moveAway(log(2, ORDERS));
@@ -75,7 +76,7 @@ class LogDrillsTest extends DrillBase {
         startOffline();
 
         nodes.stop(2);
-        Files.move(copy, log(2, "restored"));
+        operator.run("disk copy", "FROM", copy, "TO", log(2, "restored"));
         operator.run("topic elect-leaders");
         nodes.start(2);
 
@@ -85,7 +86,9 @@ class LogDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = MISSING, runs = "topic elect-leaders")
+    @Drill(
+            of = MISSING,
+            runs = {"topic elect-leaders", "disk accept-loss ends"})
     void recordsAreGivenUpThatAnAbsentReplicaStillHas() throws Exception {
         stopTheLastCompleteReplica(List.of(ORDERS, "emptied"));
         moveAway(log(2, ORDERS));
@@ -95,7 +98,7 @@ class LogDrillsTest extends DrillBase {
         // If broker 3 ran, the controller would compare the logs and elect it.
         nodes.stop(3);
         nodes.stop(2);
-        Files.delete(dataDir(2).resolve(operator.named("partitions/high-watermark-checkpoint")));
+        operator.run("disk accept-loss ends", "DIR", dataDir(2));
         nodes.start(2);
         topics.assertContinues("emptied", 100, 100);
         nodes.start(3);
@@ -123,7 +126,7 @@ class LogDrillsTest extends DrillBase {
     }
 
     @Test
-    @Drill(of = MISSING)
+    @Drill(of = MISSING, runs = "disk accept-loss start")
     void theFirstSegmentIsGivenUp() throws Exception {
         stopTheLastCompleteReplica(List.of(ORDERS));
         var log = log(2, ORDERS);
@@ -133,8 +136,7 @@ class LogDrillsTest extends DrillBase {
         nodes.stop(2);
         int start = Integer.parseInt(
                 log.relativize(find(log, "*.log").getFirst()).toString().replace(".log", ""));
-        Files.writeString(log.resolve(operator.named("log-start-offset")), "0\n" + start + "\n");
-        Files.deleteIfExists(log.resolve(operator.named("log-start-offset.tmp")));
+        operator.run("disk accept-loss start", "LOG", log);
         nodes.start(2);
 
         topics.assertContinues(ORDERS, start, 10);

@@ -8,7 +8,6 @@ import io.weirlog.server.config.ConfigKeys;
 import io.weirlog.testing.FreePorts;
 import io.weirlog.v1.DescribeClusterRequest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +45,7 @@ class NodeDrillsTest extends DrillBase {
     @Drill(
             of = REPLACING,
             runs = {"broker evacuate", "topic reassign", "controller remove", "broker unregister"})
-    @Drill(of = "controllers.md#which-quorum-a-node-belongs-to")
+    @Drill(of = "controllers.md#which-quorum-a-node-belongs-to", runs = "disk set-aside")
     void theTargetOfAMoveIsGoneForGoodAndReturnsAsANewBroker() throws Exception {
         begin(cluster(4, 3));
         topics.create(ORDERS, Map.of(), 3, 2);
@@ -72,7 +71,7 @@ class NodeDrillsTest extends DrillBase {
         nodes.withControllers(2);
         moveAway(dataDir(3).resolve("metadata"));
         assertRefusesToStart(3, "partitions");
-        moveAway(dataDir(3).resolve(operator.named("partitions")));
+        operator.run("disk set-aside", "DIR/partitions", dataDir(3).resolve("partitions"));
         nodes.start(3);
 
         topics.assertContinues(ORDERS, 0, 10);
@@ -88,7 +87,7 @@ class NodeDrillsTest extends DrillBase {
             runs = {"explain partition orders", "transaction abort", "explain topic"})
     @Drill(
             of = "operations.md#records-that-were-cut",
-            runs = {"cluster health", "log export", "log dump", "produce"})
+            runs = {"cluster health", "log export", "log dump", "produce", "disk delete-stray"})
     void anUncleanElectionLosesAMarkerAndRecordsThatReturnLater() throws Exception {
         begin(cluster(4, 1));
         topics.create(ORDERS, Map.of(), 4, 3);
@@ -128,7 +127,7 @@ class NodeDrillsTest extends DrillBase {
         assertContains(operator.run("log dump", "DIR", copy), "base_offset=6");
         operator.run("log export", "DIR", copy);
         operator.run("produce");
-        moveAway(Path.of(copy));
+        operator.run("disk delete-stray", "DIR", copy);
 
         topics.assertContinues(ORDERS, 0, 10);
         assertRecovered();

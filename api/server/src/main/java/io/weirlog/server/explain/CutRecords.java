@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class CutRecords {
     private static final int NAMED_MAX = 10;
     private static final String REMEDY =
-            "Read them with: weirlog log export TOPIC DIR. Then move or delete the directory.";
+            "Read them with: weirlog log export TOPIC DIR. Then run `weirlog disk delete-stray DIR`.";
 
     private CutRecords() {}
 

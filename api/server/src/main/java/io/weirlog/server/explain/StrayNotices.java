@@ -13,7 +13,7 @@ public final class StrayNotices {
     public static List<String> of(Snapshot snapshot) {
         var advice = snapshot.image().isRecovering()
                 ? "they may hold the last copy of records, so keep them during the recovery"
-                : "delete these directories unless you need them";
+                : "delete these directories unless you need them, with `weirlog disk delete-stray`";
         return snapshot.answers().reports().stream()
                 .flatMap(report -> report.vitals().rooms().stream()
                         .filter(room -> room.strayBytes() > 0)

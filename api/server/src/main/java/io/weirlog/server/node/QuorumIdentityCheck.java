@@ -59,11 +59,14 @@ record QuorumIdentityCheck(
                 if (wentBack(true)) {
                     return;
                 }
-                throw new NodeStartException("the metadata has no broker " + config.nodeId()
-                        + (feed.image().broker(config.nodeId()).isPresent() ? " with these data directories" : "")
-                        + ", but it has partitions (" + partition.get()
-                        + "): they belong to another quorum, or the broker was unregistered. Check"
-                        + " controller.quorum; if it was unregistered, move its partitions away");
+                throw new NodeStartException(
+                        "the metadata has no broker " + config.nodeId()
+                                + (feed.image().broker(config.nodeId()).isPresent()
+                                        ? " with these data directories"
+                                        : "")
+                                + ", but it has partitions (" + partition.get()
+                                + "): they belong to another quorum, or the broker was unregistered. Check"
+                                + " controller.quorum; if it was unregistered, move its partitions away with `weirlog disk set-aside`");
             }
             if (stopping.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                 throw new NodeStartException("the node stops");

@@ -13,6 +13,7 @@ import io.weirlog.server.NodeStartException;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.config.Role;
 import io.weirlog.server.controller.VoterCalls;
+import io.weirlog.server.node.repair.SetAside;
 import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.server.tls.NodeTls;
@@ -43,7 +44,7 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
                 throw new NodeStartException("this node is a controller, according to its directory " + directory
                         + ", but its roles do not say so: the metadata quorum could lose its majority. Put 'controller' back"
                         + " into roles and start it, then: weirlog controller remove " + config.nodeId()
-                        + " (if weirlog controller list does not show it, move that directory away instead)");
+                        + " (if weirlog controller list does not show it, run weirlog metadata set-aside instead)");
             }
             if (former == PreviousVoterState.REMOVED || former == PreviousVoterState.NEVER_ADDED) {
                 LOG.info("this node is no controller: its metadata directory was moved to {}", putAside());
@@ -104,15 +105,10 @@ record QuorumStart(NodeConfig config, NodeIdentity identity, NodeTls tls, Path d
     /// Moves the stale metadata directory aside and returns its new path, so that the node can join the quorum again.
     private Path putAside() throws NodeStartException {
         try {
-            for (int number = 1; ; number++) {
-                var aside = directory.resolveSibling(directory.getFileName() + ".removed" + number);
-                if (!Files.exists(aside)) {
-                    Files.move(directory, aside);
-                    Files.createDirectory(directory);
-                    AtomicFile.syncDirectory(directory.toAbsolutePath().resolveSibling(""));
-                    return aside;
-                }
-            }
+            var aside = SetAside.rename(directory);
+            Files.createDirectory(directory);
+            AtomicFile.syncDirectory(directory.toAbsolutePath().resolveSibling(""));
+            return aside;
         } catch (IOException e) {
             throw new NodeStartException("cannot put the former metadata directory " + directory + " aside: " + e, e);
         }

@@ -54,7 +54,7 @@ public final class KnownDirectories {
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
                 throw new IOException(
                         file + " is damaged at '" + line
-                                + "': delete it once all disks of the data directories are mounted",
+                                + "': run `weirlog disk set-aside` on it once all disks of the data directories are mounted",
                         e);
             }
         }

@@ -1,0 +1,58 @@
+package io.weirlog.server.node.repair;
+
+import static io.weirlog.server.node.repair.NodeFiles.STORAGE;
+
+import io.weirlog.log.storage.SmallFiles;
+import io.weirlog.replication.directory.StrayDirectories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Takes parts of a node's directory out of use, and deletes only such parts.
+public final class SetAside {
+    private SetAside() {}
+
+    /// Renames a part of a stopped node's directory, or all its content, and returns the new path.
+    public static Path move(Path given) throws IOException {
+        var path = given.toRealPath();
+        var place = NodeFiles.placeOf(path);
+        return NodeFiles.locked(List.of(path), () -> {
+            if (place.isEmpty()) {
+                var aside = Files.createDirectory(NodeFiles.unusedName(path, "all"));
+                NodeFiles.moveContent(path, aside);
+                return aside;
+            }
+            if (place.matches("partitions/(journal|[^/]+-\\d+)")) {
+                return StrayDirectories.quarantine(STORAGE, SmallFiles.directoryOf(path), NodeFiles.nameOf(path));
+            }
+            if (place.matches("metadata|partitions|data-directories")) {
+                return rename(path);
+            }
+            throw new IOException(
+                    given + " is neither a data directory, nor its metadata, partitions, data-directories,"
+                            + " journal or a log");
+        });
+    }
+
+    /// Renames an entry of a directory whose lock the caller holds, and returns the new path.
+    public static Path rename(Path path) throws IOException {
+        var parent = SmallFiles.directoryOf(path.toAbsolutePath());
+        var aside = Files.move(path, NodeFiles.unusedName(parent, NodeFiles.nameOf(path)));
+        STORAGE.syncDirectory(parent);
+        return aside;
+    }
+
+    /// Deletes something that a node or an operator has set aside. The node may run.
+    public static void delete(Path given) throws IOException {
+        var path = given.toRealPath();
+        if (!NodeFiles.placeOf(path).matches("(partitions/[^/]+\\.stray\\d*|" + NodeFiles.REMOVED + ")(/.*)?")) {
+            throw new IOException(given + " is not set aside: only *.stray and *.removed can be deleted");
+        }
+        try (var tree = Files.walk(path)) {
+            for (var file : tree.toList().reversed()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
