@@ -40,8 +40,12 @@ final class Load {
         release.sh("kubectl create configmap load --from-file=deploy/target/test-classes/" + name.replace('.', '/')
                 + ".class\nkubectl create -f - <<END\n" + POD + "END");
         release.sh("kubectl wait --for=condition=Ready pod/load --timeout=5m");
-        var load = new Load(release.start("kubectl exec -i load -- java -Xmx192m -XX:+UseSerialGC"
-                + " -XX:TieredStopAtLevel=1 -cp '/opt/weirlog/lib/*:/load' " + name));
+        // The image's cache for fast starts needs the jars in their own order.
+        var load = new Load(release.start("""
+            jars=$(kubectl exec load -- cat /opt/weirlog/lib/class-path | sed 's#^#/opt/weirlog/lib/#' | paste -sd:)
+            kubectl exec -i load -- java -Xms64m -Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+            -XX:AOTCache=/opt/weirlog/lib/aot --enable-native-access=ALL-UNNAMED -cp "$jars:/load" %s
+            """.formatted(name)));
         load.awaitMore();
         return load;
     }

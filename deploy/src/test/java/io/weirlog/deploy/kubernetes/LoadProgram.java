@@ -41,7 +41,7 @@ public final class LoadProgram {
     private static final Path AUTHORITY = Path.of("/tls/ca.crt");
     private static final Path ADMIN_TOKEN = Path.of("/admin/token");
     private static final int PARTITIONS = 3;
-    private static final int ROUND_MILLIS = 250;
+    private static final int ROUND_MILLIS = 500;
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private final Map<String, Object> kafkaSettings = kafkaSettings();

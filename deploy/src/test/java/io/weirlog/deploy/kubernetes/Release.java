@@ -15,10 +15,11 @@ final class Release {
     static final String CHART = "deploy/helm/weirlog";
     static final String NODES = "-l 'app.kubernetes.io/component in (broker,controller)'";
 
-    /// With these values all pods fit on one small machine. The memory limits stay the chart's own.
+    /// With these values all pods fit on one small and busy machine. The memory limits stay the chart's own.
     private static final String SMALL = "--set kafka.enabled=true,antiAffinity=soft"
             + " --set resources.requests.cpu=50m,resources.requests.memory=256Mi,controllers.resources.requests.cpu=50m"
-            + " --set javaOpts=-XX:TieredStopAtLevel=1";
+            + " --set javaOpts=-XX:TieredStopAtLevel=1"
+            + " --set 'config.controller\\.election\\.timeout\\.ms=2000,config.broker\\.session\\.timeout\\.ms=9000'";
 
     private static final int AWAIT_SECONDS = 400;
 
@@ -118,6 +119,20 @@ final class Release {
         sh("cd '" + tls + "'; kubectl create secret generic weirlog-tls"
                 + " --from-file=tls.crt=weirlog.crt --from-file=tls.key=weirlog.key --from-file=ca.crt");
         return "--set tls.enabled=true,tls.existingSecret=weirlog-tls";
+    }
+
+    /// The super user's token.
+    String token() throws InterruptedException {
+        return sh("kubectl get secret weirlog-admin -o go-template='{{.data.token | base64decode}}'");
+    }
+
+    /// Returns once the three pods have the token. A change of a pod makes the kubelet renew its files at once.
+    void replaceToken(String token) throws InterruptedException {
+        sh("kubectl patch secret weirlog-admin -p '{\"stringData\": {\"token\": \"" + token + "\"}}'");
+        sh("kubectl annotate pods " + NODES + " --overwrite renew=" + UUID.randomUUID());
+        for (var pod = 0; pod < 3; pod++) {
+            await("kubectl exec weirlog-" + pod + " -- cat /etc/weirlog-auth/token | grep -F " + token);
+        }
     }
 
     String describe() throws InterruptedException {

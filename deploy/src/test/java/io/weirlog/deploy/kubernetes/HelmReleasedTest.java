@@ -1,0 +1,49 @@
+package io.weirlog.deploy.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.deploy.Needs;
+import io.weirlog.deploy.Released;
+import io.weirlog.deploy.Tool;
+import io.weirlog.deploy.artifact.BuiltImage;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The chart and the image of the latest release, with logins and TLS, are upgraded to these and rolled back.
+@Tag("long")
+@Needs({Tool.KUBERNETES, Tool.RELEASED_VERSION})
+class HelmReleasedTest extends OnKubernetes {
+
+    @Test
+    void noWriteFails(@TempDir Path folder) throws Exception {
+        var released = releasedChart(folder);
+        release.install(released, "-f '" + released + "/values-production.yaml' " + release.withTls(folder));
+        var load = Load.start(release);
+        var token = release.token();
+
+        release.upgrade("");
+        assertEquals(BuiltImage.NAME.replace(':', ' '), release.weirlog("--version"));
+        load.verify();
+
+        release.apply("helm rollback weirlog");
+        assertEquals("weirlog " + Released.LATEST.version(), release.weirlog("--version"));
+        assertEquals(token, release.token());
+        load.verify();
+
+        aReplacedTokenStaysReplaced();
+        load.verify();
+    }
+
+    /// The released chart has put the token into its manifests. The pods need not restart for this history.
+    private void aReplacedTokenStaysReplaced() throws InterruptedException {
+        var token = "0123456789abcdef".repeat(4);
+        release.sh(release.upgradeCommand("--set updateStrategy.partition=3"));
+        release.replaceToken(token);
+        release.sh(release.upgradeCommand("--history-max 1"));
+        assertRefused("helm rollback weirlog 1", "no 1 version");
+        assertRefused("helm rollback weirlog", "replaced token");
+        assertEquals(token, release.token());
+    }
+}
