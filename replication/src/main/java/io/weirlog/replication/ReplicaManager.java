@@ -23,6 +23,7 @@ import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.LeaderLink;
 import io.weirlog.replication.link.LeaderLinks;
 import io.weirlog.replication.link.ReplicaTransport;
+import io.weirlog.replication.link.WindowMemory;
 import io.weirlog.replication.partition.ArchiveGuard;
 import io.weirlog.replication.partition.Backfill;
 import io.weirlog.replication.partition.BackfillRoom;
@@ -59,6 +60,7 @@ public final class ReplicaManager implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
 
+    /// The initial window of a stream, which followers of every version accept.
     private static final long STREAM_WINDOW_BYTES = 4 << 20;
 
     private final ReplicaManagerConfig config;
@@ -75,6 +77,7 @@ public final class ReplicaManager implements AutoCloseable {
     /// Runs the streams to and from other brokers.
     private final Execution.Pool streamers;
 
+    private final BacklogThreads loaders;
     private final DeleteRecordsQueue deletions = new DeleteRecordsQueue();
     private final ProducerLookups producerLookups = new ProducerLookups();
     private final Execution execution;
@@ -129,12 +132,15 @@ public final class ReplicaManager implements AutoCloseable {
         this.hosted = new HostedPartitions(hosts, config, clock, execution, failure::complete);
         this.logs = new PartitionLogs(self, disks, config, clock, execution, janitor);
         this.streamers = execution.pool(Execution.Job.STREAM, config.shards());
+        this.loaders = new BacklogThreads(hosted, config, execution, streamers);
+        var windows = new WindowMemory(execution.heapBytes());
         this.services = new HostServices(
                 self,
                 clock,
                 disks.syncer,
                 transport,
-                new LeaderLinks(transport, LeaderLink.Timing.DEFAULT, streamers::executeSoon, execution::random),
+                new LeaderLinks(
+                        transport, LeaderLink.Timing.DEFAULT, streamers::executeSoon, execution::random, windows),
                 new IsrProposals(controller),
                 config.replicaLagMax(),
                 disks.failures,
@@ -154,7 +160,8 @@ public final class ReplicaManager implements AutoCloseable {
                         STREAM_WINDOW_BYTES,
                         STREAM_SHARE_BYTES,
                         config.reassignmentBytesPerSecond().isPresent()),
-                new FollowerStream.Threads(streamers::executeSoon, streamers, transport.timer(ticks)),
+                new FollowerStream.Threads(streamers::executeSoon, streamers, loaders::of, transport.timer(ticks)),
+                windows,
                 clock::nanoTime);
         this.moves = new DirectoryMoves(
                 new DirectoryMove.Services(disks, hosted, logs, config, execution, ticks),
@@ -431,6 +438,7 @@ public final class ReplicaManager implements AutoCloseable {
         hosted.closeOwners();
         disks.syncer.close();
         streamers.shutdown();
+        loaders.shutdown();
         for (var log : released) {
             unclean |= !log.isDone(); // The log's owner has died or hangs.
             log.getNow(Optional.empty()).ifPresent(logs.disposal()::close);

@@ -217,4 +217,9 @@ final class SimExecution implements Execution {
     public RandomGenerator random() {
         return random;
     }
+
+    @Override
+    public long heapBytes() {
+        return 1L << 30;
+    }
 }

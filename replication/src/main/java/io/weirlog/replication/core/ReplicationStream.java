@@ -3,39 +3,45 @@ package io.weirlog.replication.core;
 import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /// The sending side of a stream to one follower's broker: which partition sends next, and how much.
 ///
-/// ```
-/// event      effects
-/// Start      Send, as below
-/// Offer      Send, as below
-/// Stop       none: what is being read for it is dropped by its session
-/// Sent       Send, as below
-/// Credit     Send, as below; Violation if it is more than is in flight
-/// Throttled  Send, as below
-/// Allowed    Send, as below
-/// NewRate    Send, as below
+/// A partition with unsent records waits in one of four queues. It sends one share, and then queues again.
 ///
-/// "Send" goes round-robin to the partitions with unsent records, while the window has room
 /// ```
+/// queue      the partition's next records
+/// live       are new, and the replica is in sync or was sent all earlier ones
+/// resuming   are older than the session, and the replica is in sync
+/// lagging    are any others
+/// throttled  go to a replica that a reassignment is adding, while the rate is limited
+/// ```
+///
+/// The last three hold backlogs, and take turns. Live records go first and have credit that backlogs cannot take, but
+/// backlogs keep a share ([StreamWindow]). Throttled partitions also need an allowance. Bytes sent beyond it are
+/// deducted from the next one.
 ///
 /// Sent bytes are in flight until the follower has appended them and returned the credit. So a slow follower costs at
-/// most one window plus one batch of memory. No partition can starve the others: each sends one share, then goes to the
-/// end of the queue. Sending never waits for acknowledgements.
-///
-/// A partition is throttled while a reassignment adds this replica. Throttled partitions send within their allowance,
-/// and alternate with unthrottled ones. Bytes sent beyond the allowance are deducted from the next one.
+/// most one window of memory, plus one batch for each concurrent read. Sending never waits for acknowledgements.
 public final class ReplicationStream {
-    /// @param windowBytes the maximum bytes in flight; a larger batch is sent alone
+    /// The most concurrent reads of live records, and of backlogs.
+    private static final int READS_MAX = 4;
+
+    /// The state of the follower's replica in the metadata.
+    public enum Replica {
+        IN_SYNC,
+        OUT_OF_SYNC,
+        /// A reassignment is adding it, and it is not in sync yet.
+        ADDING
+    }
+
+    /// @param windowBytes the initial limit of the bytes in flight; a larger batch is sent alone
     /// @param shareBytes how much a partition sends at a turn; a batch that is larger goes as a whole
     /// @param throttles whether partitions whose replica a reassignment is adding wait for [Event.Allowed]
     public record Limits(long windowBytes, int shareBytes, boolean throttles) {
@@ -48,21 +54,27 @@ public final class ReplicationStream {
 
     public sealed interface Event {
         /// Starts sending a partition at `from`, replacing any earlier session.
-        record Start(TopicPartition partition, StreamSession session, Offset from, Offset end) implements Event {}
+        record Start(TopicPartition partition, StreamSession session, Offset from, Offset end, Replica replica)
+                implements Event {}
 
         /// The partition's log now ends at `end`.
         record Offer(TopicPartition partition, Offset end) implements Event {}
 
+        /// Ends the session, and cancels its pending [Effect.Send].
         record Stop(TopicPartition partition) implements Event {}
 
         /// An [Effect.Send] has completed; `next` is the first unsent offset.
         record Sent(TopicPartition partition, StreamSession session, Offset next, int bytes) implements Event {}
 
         /// The follower has processed this many bytes.
-        record Credit(long bytes) implements Event {}
+        ///
+        /// @param windowBytesMax how far the memory of both brokers lets the window grow
+        record Credit(long bytes, long windowBytesMax) implements Event {}
 
-        /// Turns throttling of the partition on or off.
-        record Throttled(TopicPartition partition, boolean throttled) implements Event {}
+        record Changed(TopicPartition partition, Replica replica) implements Event {}
+
+        /// Sets the monotonic time of the following events.
+        record Time(long nowNanos) implements Event {}
 
         /// The rate of moves has changed, so the allowance from the former rate is void.
         ///
@@ -75,167 +87,221 @@ public final class ReplicationStream {
 
     public sealed interface Effect {
         /// Read and send whole batches starting at `from`, up to `bytesMax` but at least one batch; answered by
-        /// [Event.Sent], with 0 bytes if the session has ended meanwhile.
-        record Send(TopicPartition partition, StreamSession session, Offset from, int bytesMax) implements Effect {}
+        /// [Event.Sent], or by [Event.Stop] if they cannot be read.
+        ///
+        /// @param isCold whether the batches may have left the page cache
+        record Send(TopicPartition partition, StreamSession session, Offset from, int bytesMax, boolean isCold)
+                implements Effect {}
 
         /// The follower returned invalid credit, such as more than is in flight: close the stream.
         record Violation(String message) implements Effect {}
     }
 
     private static final class Lane {
+        final TopicPartition partition;
         final StreamSession session;
+        Replica replica;
         Offset next;
         Offset end;
-        /// Whether the partition is queued or being read, and so must not be queued again.
-        boolean busy;
+        /// The records before this offset are a backlog.
+        Offset backlogEnd;
+        /// The queue from which its pending read was taken.
+        @Nullable
+        Queue readFrom;
 
-        Lane(StreamSession session, Offset next, Offset end) {
-            this.session = session;
-            this.next = next;
-            this.end = end;
+        Lane(Event.Start start) {
+            this.partition = start.partition();
+            this.session = start.session();
+            this.replica = start.replica();
+            this.next = start.from();
+            this.end = start.end();
+            this.backlogEnd = start.end();
+        }
+
+        boolean hasBacklog() {
+            return next.isBefore(backlogEnd);
         }
     }
 
-    private final Limits limits;
+    private static final class Queue {
+        final SequencedSet<Lane> waiting = new LinkedHashSet<>();
+        /// Each pending read reserves a share of the window, because its size is not known yet.
+        int reads;
+    }
+
+    private final int shareBytes;
+    private final StreamWindow window;
     private final Map<TopicPartition, Lane> lanes = new LinkedHashMap<>();
-    private final ArrayDeque<TopicPartition> queue = new ArrayDeque<>();
-    /// The partitions whose replica a reassignment is adding. They are throttled while the rate is limited.
-    private final Set<TopicPartition> adding = new LinkedHashSet<>();
-    private final Set<TopicPartition> throttled = new HashSet<>();
-    private final ArrayDeque<TopicPartition> throttledQueue = new ArrayDeque<>();
+    private final Queue live = new Queue();
+    private final Queue resuming = new Queue();
+    private final Queue lagging = new Queue();
+    private final Queue throttled = new Queue();
+    /// The queues of backlogs, in the order of their next turns.
+    private final List<Queue> backlogs = new ArrayList<>(List.of(resuming, lagging, throttled));
     /// The remaining allowance; negative if it was exceeded.
     private long allowedBytes;
     private boolean throttles;
-    private boolean throttledTurn;
-    private long underWayBytes;
-    /// The window space reserved for reads in progress, whose size is not known yet.
-    private long reservedBytes;
+    private long nowNanos;
 
     public ReplicationStream(Limits limits) {
-        this.limits = limits;
+        this.shareBytes = limits.shareBytes();
+        this.window = new StreamWindow(limits.windowBytes());
         this.throttles = limits.throttles();
     }
 
-    public long underWayBytes() {
-        return underWayBytes;
+    /// Returns the unused part of the window.
+    public long creditBytes() {
+        return Math.max(0, window.bytes() - window.inFlightBytes());
     }
 
-    /// Whether partitions with something to send wait for their turn.
-    public boolean hasQueue() {
-        return !queue.isEmpty() || !throttledQueue.isEmpty();
+    /// Whether live records wait for credit.
+    public boolean isCongested() {
+        return !live.waiting.isEmpty();
     }
 
     /// Returns whether a throttled partition has records to send but no allowance.
     public boolean awaitsAllowance() {
-        return !throttledQueue.isEmpty() && allowedBytes <= 0;
+        return !throttled.waiting.isEmpty() && allowedBytes <= 0;
+    }
+
+    public boolean hasSession(TopicPartition partition, StreamSession session) {
+        var lane = lanes.get(partition);
+        return lane != null && lane.session.equals(session);
     }
 
     public List<Effect> step(Event event) {
-        var effects = new ArrayList<Effect>();
         switch (event) { // No default: a new event must not compile until it is handled.
-            case Event.Start(var partition, var session, var from, var end) -> {
-                lanes.put(partition, new Lane(session, from, end));
-                dequeue(partition);
-                enqueue(partition);
+            case Event.Start start -> {
+                stop(start.partition());
+                var lane = new Lane(start);
+                lanes.put(start.partition(), lane);
+                enqueue(lane);
             }
-            case Event.Offer(var partition, var end) -> onOffer(partition, end);
-            case Event.Stop(var partition) -> {
-                lanes.remove(partition);
-                adding.remove(partition);
-                throttled.remove(partition);
-                dequeue(partition);
-            }
-            case Event.Sent sent -> onSent(sent);
-            case Event.Credit(var bytes) -> {
-                if (bytes < 0 || bytes > underWayBytes) {
-                    return List.of(new Effect.Violation(
-                            "credit for " + bytes + " bytes, but " + underWayBytes + " are in flight"));
+            case Event.Offer(var partition, var end) -> {
+                var lane = lanes.get(partition);
+                if (lane != null && end.isAfter(lane.end)) {
+                    lane.end = end;
+                    enqueue(lane);
                 }
-                underWayBytes -= bytes;
             }
-            case Event.Throttled(var partition, var on) -> {
-                var _ = on ? adding.add(partition) : adding.remove(partition);
-                onThrottled(partition, on && throttles);
+            case Event.Stop(var partition) -> stop(partition);
+            case Event.Sent sent -> onSent(sent);
+            case Event.Credit(var bytes, var windowBytesMax) -> {
+                if (bytes < 0 || bytes > window.inFlightBytes()) {
+                    return List.of(new Effect.Violation(
+                            "credit for " + bytes + " bytes, but " + window.inFlightBytes() + " are in flight"));
+                }
+                window.limit(windowBytesMax);
+                window.credited(bytes, nowNanos);
+            }
+            case Event.Changed(var partition, var replica) -> {
+                var lane = lanes.get(partition);
+                if (lane != null) {
+                    queueOf(lane).waiting.remove(lane);
+                    lane.replica = replica;
+                    requeue(lane);
+                }
             }
             case Event.NewRate(var limited) -> {
+                backlogs.forEach(queue -> queue.waiting.clear());
+                live.waiting.clear();
                 throttles = limited;
                 allowedBytes = Math.min(allowedBytes, 0);
-                adding.forEach(partition -> onThrottled(partition, limited));
+                lanes.values().forEach(this::enqueue);
             }
             case Event.Allowed(var bytes) -> allowedBytes += bytes;
+            case Event.Time(var now) -> nowNanos = now;
         }
-        send(effects);
-        return effects;
+        return send();
     }
 
-    private void onThrottled(TopicPartition partition, boolean on) {
-        boolean changed = on ? throttled.add(partition) : throttled.remove(partition);
-        if (changed && dequeue(partition)) {
-            queue(partition).add(partition);
-        }
-    }
-
-    private ArrayDeque<TopicPartition> queue(TopicPartition partition) {
-        return throttled.contains(partition) ? throttledQueue : queue;
-    }
-
-    private boolean dequeue(TopicPartition partition) {
-        return queue.remove(partition) || throttledQueue.remove(partition);
-    }
-
-    private void onOffer(TopicPartition partition, Offset end) {
-        var lane = lanes.get(partition);
-        if (lane != null && end.isAfter(lane.end)) {
-            lane.end = end;
-            enqueue(partition);
+    private void stop(TopicPartition partition) {
+        var lane = lanes.remove(partition);
+        if (lane != null) {
+            queueOf(lane).waiting.remove(lane);
+            endRead(lane, 0);
         }
     }
 
     private void onSent(Event.Sent sent) {
-        reservedBytes -= limits.shareBytes();
-        underWayBytes += sent.bytes();
-        Invariant.check(reservedBytes >= 0, "more was sent than asked for: %s", reservedBytes);
-        if (throttled.contains(sent.partition())) {
-            allowedBytes += limits.shareBytes() - sent.bytes();
-        }
         var lane = lanes.get(sent.partition());
         if (lane != null && lane.session.equals(sent.session())) {
+            Invariant.check(lane.readFrom != null, "%s was sent without a request", sent.partition());
             Invariant.check(!sent.next().isBefore(lane.next), "sent back to %s from %s", sent.next(), lane.next);
+            window.sent(sent.bytes(), !live.equals(lane.readFrom), nowNanos);
+            endRead(lane, sent.bytes());
             lane.next = sent.next();
-            lane.busy = false;
-            enqueue(sent.partition());
+            requeue(lane);
         }
     }
 
-    private void enqueue(TopicPartition partition) {
-        var lane = lanes.get(partition);
-        if (lane != null && !lane.busy && lane.next.isBefore(lane.end)) {
-            lane.busy = true;
-            queue(partition).add(partition);
+    private void endRead(Lane lane, int bytes) {
+        if (lane.readFrom != null) {
+            lane.readFrom.reads--;
+            allowedBytes += throttled.equals(lane.readFrom) ? shareBytes - bytes : 0;
+            lane.readFrom = null;
         }
     }
 
-    private void send(List<Effect> effects) {
-        while (hasRoom()) {
-            boolean mayThrottled = !throttledQueue.isEmpty() && allowedBytes > 0;
-            if (queue.isEmpty() && !mayThrottled) {
-                return;
+    /// No producer waits for a replica that is out of sync, so all that it still lacks becomes a backlog.
+    private void requeue(Lane lane) {
+        if (lane.replica != Replica.IN_SYNC) {
+            lane.backlogEnd = lane.end;
+        }
+        enqueue(lane);
+    }
+
+    private void enqueue(Lane lane) {
+        if (lane.readFrom == null && lane.next.isBefore(lane.end)) {
+            queueOf(lane).waiting.add(lane);
+        }
+    }
+
+    private Queue queueOf(Lane lane) {
+        if (throttles && lane.replica == Replica.ADDING) {
+            return throttled;
+        }
+        if (!lane.hasBacklog()) {
+            return live;
+        }
+        return lane.replica == Replica.IN_SYNC ? resuming : lagging;
+    }
+
+    private List<Effect> send() {
+        var effects = new ArrayList<Effect>();
+        for (var queue = nextQueue(); queue != null; queue = nextQueue()) {
+            var lane = queue.waiting.removeFirst();
+            lane.readFrom = queue;
+            queue.reads++;
+            allowedBytes -= queue.equals(throttled) ? shareBytes : 0;
+            if (backlogs.remove(queue)) {
+                backlogs.add(queue);
             }
-            boolean takeThrottled = mayThrottled && (throttledTurn || queue.isEmpty());
-            throttledTurn = !takeThrottled;
-            var partition = takeThrottled ? throttledQueue.remove() : queue.remove();
-            var lane = lanes.get(partition);
-            if (lane != null) {
-                reservedBytes += limits.shareBytes();
-                allowedBytes -= takeThrottled ? limits.shareBytes() : 0;
-                effects.add(new Effect.Send(partition, lane.session, lane.next, limits.shareBytes()));
-            }
+            effects.add(new Effect.Send(lane.partition, lane.session, lane.next, shareBytes, lane.hasBacklog()));
         }
+        return effects;
     }
 
-    /// An empty window always has room. Otherwise a batch larger than the window would wait for ever.
-    private boolean hasRoom() {
-        var taken = underWayBytes + reservedBytes;
-        return taken == 0 || taken + limits.shareBytes() <= limits.windowBytes();
+    private @Nullable Queue nextQueue() {
+        long backlogReads = (long) resuming.reads + lagging.reads + throttled.reads;
+        long backlogBytes = window.backlogInFlightBytes() + backlogReads * shareBytes;
+        long liveBytes = window.inFlightBytes() - window.backlogInFlightBytes() + (long) live.reads * shareBytes;
+        long backlogBytesMax = isCongested() || live.reads > 0 ? window.backlogShareBytes() : window.backlogBytes();
+        if (backlogReads < READS_MAX
+                && hasRoom(backlogBytes, backlogBytesMax)
+                && hasRoom(liveBytes + backlogBytes, window.bytes())) {
+            for (var queue : backlogs) {
+                if (!queue.waiting.isEmpty() && (allowedBytes > 0 || !queue.equals(throttled))) {
+                    return queue;
+                }
+            }
+        }
+        // Large batches may carry a backlog beyond its part of the window. That takes no credit from live records.
+        long takenBytes = liveBytes + Math.min(backlogBytes, window.backlogBytes());
+        return isCongested() && live.reads < READS_MAX && hasRoom(takenBytes, window.bytes()) ? live : null;
+    }
+
+    private boolean hasRoom(long takenBytes, long bytesMax) {
+        return takenBytes == 0 || takenBytes + shareBytes <= bytesMax;
     }
 }

@@ -42,6 +42,9 @@ public interface Execution {
     /// Returns the source of jitter for backoffs.
     RandomGenerator random();
 
+    /// Returns the maximum size of the heap.
+    long heapBytes();
+
     /// The work of an owner.
     interface Turns {
         /// Processes the work that has arrived since the last turn. Returns false if there was none.

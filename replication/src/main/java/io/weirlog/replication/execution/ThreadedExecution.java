@@ -73,6 +73,11 @@ public final class ThreadedExecution implements Execution {
         return ThreadLocalRandom.current();
     }
 
+    @Override
+    public long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
     private record ThreadPool(ExecutorService threads, boolean handsOver) implements Pool {
         private record Step(ThreadPool pool, Runnable task) implements CallerRunsExecutor.Task {
             @Override

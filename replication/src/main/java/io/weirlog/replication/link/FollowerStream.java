@@ -21,14 +21,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The leader's end of the stream to one follower's broker.
 ///
-/// Partitions submit their messages and log ends. The stream reads the logs and sends them round-robin, within the
-/// follower's credit ([ReplicationStream]). A slow follower delays only itself.
+/// Partitions submit their messages and log ends. The stream reads the logs and sends them within the follower's credit
+/// ([ReplicationStream]). A slow follower delays only itself. Other threads load backlogs into the page cache first, so
+/// that live records do not wait for the disk.
 public final class FollowerStream {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerStream.class);
 
@@ -43,23 +46,19 @@ public final class FollowerStream {
     private final Outbound<ToFollower> outbound;
     private final Outbox<Step> outbox;
     private final ReplicationStream flow;
-    private final Runnable soon;
+    private final Threads threads;
+    private final Shared shared;
     private final List<ToFollower> batch = new ArrayList<>();
     /// Progress updates to send at the end of the batch. One is dropped if its partition sends records, which carry the
     /// same progress.
     private final Map<TopicPartition, LeaderMessage.Moved> moves = new LinkedHashMap<>();
     /// The fresh batches from the offers in the current run of the outbox.
     private final Map<TopicPartition, FreshBatches> fresh = new HashMap<>();
-    /// Each partition's log end offset at the start of its session.
-    private final Map<TopicPartition, Offset> backlogEnds = new HashMap<>();
 
     private final ReadBackoff backoff = new ReadBackoff();
     /// The partitions whose session the follower has closed. Their next read is validated, because the follower may
     /// have rejected damaged batches, and `Close` names no reason.
     private final Set<TopicPartition> closedSessions = ConcurrentHashMap.newKeySet();
-
-    /// The number of session starts queued in the outbox. They may read far back in their logs.
-    private final AtomicInteger starting = new AtomicInteger();
 
     private boolean spoke;
     /// Set as soon as a close is requested. The follower may have a new stream by then, and late messages on this one
@@ -67,15 +66,16 @@ public final class FollowerStream {
     private volatile boolean closing;
 
     private volatile boolean ended;
-    private volatile boolean hasQueue;
+    /// Whether live records wait for credit. They may leave the page cache meanwhile.
+    private volatile boolean congested;
 
     /// Whether the outbox has not run since [#watch]. Each run sends everything that is queued.
     private volatile boolean quiet;
 
     private volatile boolean awaitsAllowance;
-    private volatile long underWayBytes;
+    private volatile long creditBytes;
 
-    /// The partitions that this broker leads. Calls must not block.
+    /// The partitions that this broker leads. Only reads may block.
     public interface Leaders {
         /// Delivers a follower's message to its partition. Returns false if this broker does not have the partition.
         boolean said(FollowerStream stream, TopicPartition partition, FollowerMessage message);
@@ -101,8 +101,16 @@ public final class FollowerStream {
     ///
     /// @param quick runs work that never blocks
     /// @param reading runs work that may block on a disk
+    /// @param loading returns the threads that load backlogs from a partition's disk
     /// @param timer runs work that is delayed by a few milliseconds
-    public record Threads(Executor quick, Executor reading, DelayedTasks timer) {}
+    public record Threads(
+            Executor quick, Executor reading, Function<TopicPartition, Executor> loading, DelayedTasks timer) {}
+
+    /// The services that all streams of a broker share.
+    ///
+    /// @param soon arranges for [#hurry] to be called shortly
+    /// @param windowBytesMax how far this broker's memory lets one window grow
+    record Shared(Runnable soon, LongSupplier nanoTime, LongSupplier windowBytesMax) {}
 
     /// @param slice the receiver must close it
     public record Read(LogSlice slice, LeaderMessage.Progress progress) {}
@@ -127,34 +135,29 @@ public final class FollowerStream {
         record Task(Runnable run) implements Step {}
     }
 
-    /// @param soon arranges for [#hurry] to be called shortly
     FollowerStream(
             BrokerId follower,
             Leaders leaders,
             Outbound<ToFollower> outbound,
             ReplicationStream.Limits limits,
             Threads threads,
-            Runnable soon) {
+            Shared shared) {
         this.follower = follower;
         this.leaders = leaders;
         this.outbound = outbound;
-        this.soon = soon;
+        this.threads = threads;
+        this.shared = shared;
+        this.creditBytes = limits.windowBytes();
         this.flow = new ReplicationStream(limits);
-        this.outbox = new Outbox<>(threads.quick(), threads.reading(), this::catchesUp, this::run);
-    }
-
-    /// Returns whether the stream has a backlog, whose reads may miss the page cache. Otherwise it sends only new
-    /// batches.
-    private boolean catchesUp() {
-        return starting.get() > 0 || hasQueue;
+        this.outbox = new Outbox<>(threads.quick(), threads.reading(), () -> congested, this::run);
     }
 
     public BrokerId follower() {
         return follower;
     }
 
-    long underWayBytes() {
-        return underWayBytes;
+    long creditBytes() {
+        return creditBytes;
     }
 
     // Called by the transport, with messages from the follower.
@@ -164,10 +167,13 @@ public final class FollowerStream {
             return;
         }
         switch (message) {
-            case ToLeader.Credit(var bytes) -> outbox.put(new Step.Flow(new ReplicationStream.Event.Credit(bytes)));
+            case ToLeader.Credit(var bytes, var windowBytesMax) -> {
+                var agreed = Math.min(windowBytesMax, shared.windowBytesMax().getAsLong());
+                outbox.put(new Step.Flow(new ReplicationStream.Event.Credit(bytes, agreed)));
+            }
             case ToLeader.Say(var partition, var said) -> {
-                if (said instanceof FollowerMessage.Close && closedSessions.size() < CLOSED_SESSIONS_MAX) {
-                    closedSessions.add(partition);
+                if (said instanceof FollowerMessage.Close) {
+                    closed(partition, said.session());
                 }
                 boolean waitsForAnswer = said instanceof FollowerMessage.Open || said instanceof FollowerMessage.Ack;
                 if (!leaders.said(this, partition, said) && waitsForAnswer) {
@@ -180,6 +186,24 @@ public final class FollowerStream {
                 }
             }
         }
+    }
+
+    /// Ends a session without waiting for the partition's owner. If its disk hangs, its loads would otherwise keep the
+    /// backlogs of other disks waiting.
+    private void closed(TopicPartition partition, StreamSession session) {
+        if (closedSessions.size() < CLOSED_SESSIONS_MAX) {
+            closedSessions.add(partition);
+        }
+        inSession(partition, session, () -> flow(new ReplicationStream.Event.Stop(partition)));
+    }
+
+    /// Runs the task in the outbox, unless the session has ended by then.
+    private void inSession(TopicPartition partition, StreamSession session, Runnable task) {
+        outbox.put(new Step.Task(() -> {
+            if (flow.hasSession(partition, session)) {
+                task.run();
+            }
+        }));
     }
 
     /// The stream has ended; nothing is sent any more.
@@ -197,7 +221,7 @@ public final class FollowerStream {
         switch (message) {
             case LeaderMessage.Moved moved -> {
                 outbox.putWithTime(List.of(partition, moved.session()), step, (former, latter) -> latter);
-                soon.run();
+                shared.soon().run();
             }
             case LeaderMessage.Probe probe ->
                 outbox.put(List.of(partition, LeaderMessage.Probe.class), step, (former, latter) -> latter);
@@ -209,17 +233,17 @@ public final class FollowerStream {
         }
     }
 
-    /// @param throttled whether a reassignment is adding the follower's replica, which is not in sync yet
     public void startSending(
-            TopicPartition partition, StreamSession session, Offset from, Offset end, boolean throttled) {
-        starting.incrementAndGet();
-        throttle(partition, throttled);
-        outbox.put(new Step.Flow(new ReplicationStream.Event.Start(partition, session, from, end)));
+            TopicPartition partition,
+            StreamSession session,
+            Offset from,
+            Offset end,
+            ReplicationStream.Replica replica) {
+        outbox.put(new Step.Flow(new ReplicationStream.Event.Start(partition, session, from, end, replica)));
     }
 
-    /// Sets whether the partition's traffic counts as that of a reassignment, and so may be throttled.
-    public void throttle(TopicPartition partition, boolean throttled) {
-        outbox.put(new Step.Flow(new ReplicationStream.Event.Throttled(partition, throttled)));
+    public void changed(TopicPartition partition, ReplicationStream.Replica replica) {
+        outbox.put(new Step.Flow(new ReplicationStream.Event.Changed(partition, replica)));
     }
 
     public void stopSending(TopicPartition partition) {
@@ -230,7 +254,7 @@ public final class FollowerStream {
     ///
     /// @param fresh a copy of the batches just written, if available; a stream that is behind drops it
     public void offer(TopicPartition partition, Offset end, Optional<FreshBatches> fresh) {
-        var keepsCopy = fresh.isPresent() && !catchesUp() && outbox.size() < WAITING_WITH_COPIES_MAX;
+        var keepsCopy = fresh.isPresent() && !congested && outbox.size() < WAITING_WITH_COPIES_MAX;
         var offer = new Step.Offer(partition, end, keepsCopy ? fresh : Optional.empty());
         outbox.put(partition, offer, (former, _) -> former instanceof Step.Offer before ? offer.after(before) : offer);
     }
@@ -306,19 +330,11 @@ public final class FollowerStream {
         }
         quiet = false;
         try {
+            flow(new ReplicationStream.Event.Time(shared.nanoTime().getAsLong()));
             for (var step : steps) {
                 switch (step) {
                     case Step.Say(var partition, LeaderMessage.Moved moved) -> moves.put(partition, moved);
                     case Step.Say(var partition, var message) -> say(partition, message);
-                    case Step.Flow(ReplicationStream.Event.Start start) -> {
-                        backlogEnds.put(start.partition(), start.end());
-                        flow(start);
-                        starting.decrementAndGet();
-                    }
-                    case Step.Flow(ReplicationStream.Event.Stop stop) -> {
-                        backlogEnds.remove(stop.partition());
-                        flow(stop);
-                    }
                     case Step.Flow(var event) -> flow(event);
                     case Step.Offer(var partition, var end, var batches) -> {
                         batches.ifPresent(present -> fresh.put(partition, present));
@@ -328,9 +344,9 @@ public final class FollowerStream {
                 }
             }
             flush();
-            hasQueue = flow.hasQueue();
+            congested = flow.isCongested();
             awaitsAllowance = flow.awaitsAllowance();
-            underWayBytes = flow.underWayBytes();
+            creditBytes = flow.creditBytes();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the stream to follower broker {} failed", follower, e);
             dropUnsent();
@@ -367,6 +383,7 @@ public final class FollowerStream {
         for (var event = events.poll(); event != null; event = events.poll()) {
             for (var effect : flow.step(event)) {
                 switch (effect) {
+                    case ReplicationStream.Effect.Send send when send.isCold() -> loadAside(send);
                     case ReplicationStream.Effect.Send send -> events.add(send(send));
                     case ReplicationStream.Effect.Violation(var message) -> {
                         LOG.warn("follower broker {}: {}", follower, message);
@@ -380,23 +397,56 @@ public final class FollowerStream {
         }
     }
 
-    private ReplicationStream.Event.Sent send(ReplicationStream.Effect.Send send) {
+    private void loadAside(ReplicationStream.Effect.Send send) {
+        var partition = send.partition();
+        try {
+            threads.loading().apply(partition).execute(() -> inSession(partition, send.session(), load(send)));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} is not loaded during shutdown", partition, e);
+        }
+    }
+
+    /// Reads a backlog's batches outside the outbox, and returns the step that sends them. That step looks them up
+    /// again, so it holds no file while it waits, and sends the newest watermark.
+    ///
+    /// This read also finds errors before the transport does, where they would end the stream of all partitions.
+    private Runnable load(ReplicationStream.Effect.Send send) {
+        try {
+            var found = ended ? Optional.<Read>empty() : read(send, Optional.empty());
+            if (found.isPresent()) {
+                try (var slice = found.get().slice()) {
+                    slice.probe();
+                }
+            }
+        } catch (LogClosedException e) {
+            LOG.debug("{} was closed before its backlog was read", send.partition(), e);
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
+            return () -> flow(unreadable(send, e));
+        }
+        return () -> flow(send(send));
+    }
+
+    private ReplicationStream.Event unreadable(ReplicationStream.Effect.Send send, Throwable cause) {
+        if (backoff.failed(send.partition(), refusal(send))) {
+            LOG.error("{} cannot be read for follower {}; retries are not logged", send.partition(), follower, cause);
+        }
+        return new ReplicationStream.Event.Stop(send.partition());
+    }
+
+    private ReplicationStream.Event send(ReplicationStream.Effect.Send send) {
         Optional<Read> found;
         try {
-            found = read(send);
+            found = read(send, Optional.ofNullable(fresh.get(send.partition())));
         } catch (LogClosedException e) {
             found = Optional.empty(); // The partition was released meanwhile. The stream's other partitions continue.
         } catch (IOException e) {
-            if (backoff.failed(send.partition(), refusal(send))) {
-                LOG.error("{} cannot be read for follower {}; retries are not logged", send.partition(), follower, e);
-            }
-            return nothingSent(send);
+            return unreadable(send, e);
         }
         if (found.isEmpty() || found.get().slice().isEmpty()) {
             found.ifPresent(read -> read.slice().close());
             // After this refusal the follower opens a new session, and learns where to begin.
             say(send.partition(), refusal(send));
-            return nothingSent(send);
+            return new ReplicationStream.Event.Stop(send.partition());
         }
         var slice = found.get().slice();
         var bytes = slice.length();
@@ -408,32 +458,16 @@ public final class FollowerStream {
         return new ReplicationStream.Event.Sent(send.partition(), send.session(), next, bytes);
     }
 
-    /// The transport reads the slice only while it sends it, and an error there ends the stream of all partitions. So
-    /// old records are probed first. Newer ones have just been written, and are not worth a second read.
-    private Optional<Read> read(ReplicationStream.Effect.Send send) throws IOException {
-        var partition = send.partition();
-        if (closedSessions.remove(partition)) {
-            leaders.validate(partition, send.from(), send.bytesMax());
+    private Optional<Read> read(ReplicationStream.Effect.Send send, Optional<FreshBatches> copy) throws IOException {
+        if (closedSessions.remove(send.partition())) {
+            leaders.validate(send.partition(), send.from(), send.bytesMax());
         }
-        var found = leaders.read(partition, send.from(), send.bytesMax(), Optional.ofNullable(fresh.get(partition)));
-        if (found.isPresent() && send.from().isBefore(backlogEnds.getOrDefault(partition, Offset.ZERO))) {
-            try {
-                found.get().slice().probe();
-            } catch (IOException e) {
-                found.get().slice().close();
-                throw e;
-            }
-        }
-        return found;
+        return leaders.read(send.partition(), send.from(), send.bytesMax(), copy);
     }
 
     private static LeaderMessage.Refused refusal(ReplicationStream.Effect.Send send) {
         return new LeaderMessage.Refused(
                 send.session(), LeaderMessage.Reason.OUT_OF_RANGE, "cannot be read from " + send.from());
-    }
-
-    private static ReplicationStream.Event.Sent nothingSent(ReplicationStream.Effect.Send send) {
-        return new ReplicationStream.Event.Sent(send.partition(), new StreamSession(0), send.from(), 0);
     }
 
     private void flush() {

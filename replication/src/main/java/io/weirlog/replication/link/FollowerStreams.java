@@ -21,6 +21,7 @@ public final class FollowerStreams implements AutoCloseable {
     private ReplicationStream.Limits limits;
     private final FollowerStream.Threads threads;
     private final LongSupplier nanoTime;
+    private final FollowerStream.Shared shared;
     /// The scheduled check; null while no progress update is deferred.
     private final AtomicReference<@Nullable Look> next = new AtomicReference<>();
     private final Map<BrokerId, FollowerStream> streams = new ConcurrentHashMap<>();
@@ -31,11 +32,13 @@ public final class FollowerStreams implements AutoCloseable {
             FollowerStream.Leaders leaders,
             ReplicationStream.Limits limits,
             FollowerStream.Threads threads,
+            WindowMemory memory,
             LongSupplier nanoTime) {
         this.leaders = leaders;
         this.limits = limits;
         this.threads = threads;
         this.nanoTime = nanoTime;
+        this.shared = new FollowerStream.Shared(this::soon, nanoTime, () -> memory.windowBytesMax(streams.size()));
     }
 
     /// A check for deferred progress updates. It does nothing if another check has replaced it.
@@ -88,7 +91,7 @@ public final class FollowerStreams implements AutoCloseable {
         FollowerStream former;
         // The lock keeps a new stream from missing a change of the rate.
         synchronized (this) {
-            stream = new FollowerStream(follower, leaders, outbound, limits, threads, this::soon);
+            stream = new FollowerStream(follower, leaders, outbound, limits, threads, shared);
             former = streams.put(follower, stream);
         }
         if (former != null) {
@@ -127,8 +130,7 @@ public final class FollowerStreams implements AutoCloseable {
     /// Returns the unused credit of each follower's stream, in bytes.
     public Map<BrokerId, Long> creditBytes() {
         var credit = new HashMap<BrokerId, Long>();
-        streams.forEach(
-                (follower, stream) -> credit.put(follower, Math.max(0, limits.windowBytes() - stream.underWayBytes())));
+        streams.forEach((follower, stream) -> credit.put(follower, stream.creditBytes()));
         return credit;
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +35,15 @@ import org.slf4j.LoggerFactory;
 /// All state changes run one at a time in the outbox.
 public final class LeaderLink {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLink.class);
-    /// This much credit is returned at once; less goes with other messages or at a tick. It is an eighth of the
-    /// leader's window, so that the leader does not run out of credit.
+    /// This much credit is returned at once; less goes with other messages or at a tick. It is half of the
+    /// least window for backlogs, so that the leader does not run out of credit.
     private static final long CREDIT_BYTES_MIN = 512 << 10;
 
     /// The least credit that is added to other messages. It costs the leader as much work as an acknowledgement.
     private static final long CREDIT_BESIDE_BYTES_MIN = 256 << 10;
 
-    /// Half of the bytes that a leader's broker may have in flight.
-    private static final long STALLED_BYTES_MIN = 2 << 20;
+    /// Half of the least window for backlogs.
+    private static final long STALLED_BYTES_MIN = 512 << 10;
 
     private static final long STALLED_MILLIS_MIN = 500;
 
@@ -51,6 +52,7 @@ public final class LeaderLink {
     private final Timing timing;
     private final Outbox<Step> outbox;
     private final Supplier<RandomGenerator> random;
+    private final LongSupplier windowBytesMax;
     /// Only the outbox changes this map, but the transport's threads also read it.
     private final Map<TopicPartition, User> users = new ConcurrentHashMap<>();
 
@@ -94,7 +96,8 @@ public final class LeaderLink {
         private final AtomicLong receivedBytes = new AtomicLong();
 
         private final AtomicLong doneBytes = new AtomicLong();
-        private long seenDoneBytes = -1;
+        private long seenDoneBytes;
+        private long seenHeldBytes;
         private long seenMillis;
 
         @Override
@@ -136,15 +139,21 @@ public final class LeaderLink {
             ReplicaTransport transport,
             Timing timing,
             Executor executor,
-            Supplier<RandomGenerator> random) {
+            Supplier<RandomGenerator> random,
+            LongSupplier windowBytesMax) {
         this.leader = leader;
         this.transport = transport;
         this.timing = timing;
         this.random = random;
+        this.windowBytesMax = windowBytesMax;
         this.outbox = new Outbox<>(executor, this::run);
     }
 
     // Called on any thread.
+
+    boolean isUsed() {
+        return !users.isEmpty();
+    }
 
     /// Lets a partition follow over this link from now on. The partition is notified when a stream is available.
     public void attach(TopicPartition partition, User user, long nowMillis) {
@@ -218,7 +227,7 @@ public final class LeaderLink {
     private void giveBack(List<ToLeader> batch, long bytesMin) {
         var open = connection;
         if (open != null && open.owedBytes.get() >= bytesMin) {
-            batch.add(new ToLeader.Credit(open.owedBytes.getAndSet(0)));
+            batch.add(new ToLeader.Credit(open.owedBytes.getAndSet(0), windowBytesMax.getAsLong()));
         }
     }
 
@@ -287,7 +296,11 @@ public final class LeaderLink {
             return;
         }
         long doneBytes = open.doneBytes.get();
-        if (doneBytes != open.seenDoneBytes || open.receivedBytes.get() - doneBytes < STALLED_BYTES_MIN) {
+        long heldBytes = open.receivedBytes.get() - doneBytes;
+        // Live records of other disks may trickle on while all backlogs wait.
+        boolean moves = heldBytes != open.seenHeldBytes || doneBytes - open.seenDoneBytes >= CREDIT_BESIDE_BYTES_MIN;
+        if (moves || heldBytes < STALLED_BYTES_MIN) {
+            open.seenHeldBytes = heldBytes;
             open.seenDoneBytes = doneBytes;
             open.seenMillis = nowMillis;
         } else if (nowMillis - open.seenMillis >= STALLED_MILLIS_MIN) {

@@ -13,19 +13,31 @@ public final class LeaderLinks implements AutoCloseable {
     private final LeaderLink.Timing timing;
     private final Executor executor;
     private final Supplier<RandomGenerator> random;
+    private final WindowMemory memory;
     private final Map<BrokerId, LeaderLink> links = new ConcurrentHashMap<>();
 
     /// @param random supplies the jitter of the reconnect backoff
     public LeaderLinks(
-            ReplicaTransport transport, LeaderLink.Timing timing, Executor executor, Supplier<RandomGenerator> random) {
+            ReplicaTransport transport,
+            LeaderLink.Timing timing,
+            Executor executor,
+            Supplier<RandomGenerator> random,
+            WindowMemory memory) {
         this.transport = transport;
         this.timing = timing;
         this.executor = executor;
         this.random = random;
+        this.memory = memory;
     }
 
     public LeaderLink to(BrokerId leader) {
-        return links.computeIfAbsent(leader, id -> new LeaderLink(id, transport, timing, executor, random));
+        return links.computeIfAbsent(
+                leader, id -> new LeaderLink(id, transport, timing, executor, random, this::windowBytesMax));
+    }
+
+    private long windowBytesMax() {
+        return memory.windowBytesMax(
+                links.values().stream().filter(LeaderLink::isUsed).count());
     }
 
     /// Must be called several times a second.

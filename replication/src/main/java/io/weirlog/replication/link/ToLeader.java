@@ -8,5 +8,7 @@ public sealed interface ToLeader {
     record Say(TopicPartition partition, FollowerMessage message) implements ToLeader {}
 
     /// Returns credit for this many bytes of processed batches.
-    record Credit(long bytes) implements ToLeader {}
+    ///
+    /// @param windowBytesMax how far the follower's memory lets the window grow beyond its initial size
+    record Credit(long bytes, long windowBytesMax) implements ToLeader {}
 }

@@ -135,8 +135,8 @@ final class LeaderRole implements PartitionRole {
         var before = assignment;
         assignment = changed;
         streams.forEach((follower, stream) -> {
-            if (before.isOnlyAdded(follower) != changed.isOnlyAdded(follower)) {
-                stream.throttle(changed.id(), changed.isOnlyAdded(follower));
+            if (before.stateOf(follower) != changed.stateOf(follower)) {
+                stream.changed(changed.id(), changed.stateOf(follower));
             }
         });
         services.stats().inSyncChanged(before.metadata(), changed.metadata());
@@ -210,11 +210,7 @@ final class LeaderRole implements PartitionRole {
                 case LeaderEffect.StartSending(var follower, var session, var from) ->
                     stream(follower)
                             .ifPresent(stream -> stream.startSending(
-                                    assignment.id(),
-                                    session,
-                                    from,
-                                    log.logEndOffset(),
-                                    assignment.isOnlyAdded(follower)));
+                                    assignment.id(), session, from, log.logEndOffset(), assignment.stateOf(follower)));
                 case LeaderEffect.StopSending(var follower) ->
                     stream(follower).ifPresent(stream -> stream.stopSending(assignment.id()));
                 case LeaderEffect.OfferMore(var end) -> offer(end);

@@ -8,6 +8,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.PartitionMetadata;
+import io.weirlog.replication.core.ReplicationStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,14 @@ public record PartitionAssignment(
 
     /// Returns whether a reassignment is adding the replica, and it is not in sync yet.
     boolean isOnlyAdded(BrokerId replica) {
-        return adding.contains(replica) && !metadata.inSync().contains(replica);
+        return stateOf(replica) == ReplicationStream.Replica.ADDING;
+    }
+
+    ReplicationStream.Replica stateOf(BrokerId replica) {
+        if (metadata.inSync().contains(replica)) {
+            return ReplicationStream.Replica.IN_SYNC;
+        }
+        return adding.contains(replica) ? ReplicationStream.Replica.ADDING : ReplicationStream.Replica.OUT_OF_SYNC;
     }
 
     /// Whether the controller counts on the replica to have all acknowledged records, and may elect it cleanly (R2).

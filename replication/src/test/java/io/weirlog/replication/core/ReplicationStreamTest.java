@@ -1,5 +1,7 @@
 package io.weirlog.replication.core;
 
+import static io.weirlog.replication.core.ReplicationStream.Replica.ADDING;
+import static io.weirlog.replication.core.ReplicationStream.Replica.IN_SYNC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,7 +28,12 @@ class ReplicationStreamTest {
     }
 
     private List<Effect> start(int number, long end) {
-        return stream.step(new Event.Start(partition(number), SESSION, Offset.ZERO, new Offset(end)));
+        stream.step(new Event.Start(partition(number), SESSION, Offset.ZERO, Offset.ZERO, IN_SYNC));
+        return stream.step(new Event.Offer(partition(number), new Offset(end)));
+    }
+
+    private List<Effect> startMove() {
+        return stream.step(new Event.Start(partition(0), SESSION, Offset.ZERO, new Offset(1_000), ADDING));
     }
 
     private List<Effect> sent(Effect effect, int bytes) {
@@ -37,8 +44,7 @@ class ReplicationStreamTest {
 
     @Test
     void aNewRateAppliesToARunningMove() {
-        stream.step(new Event.Throttled(partition(0), true));
-        assertEquals(List.of(), start(0, 1_000));
+        assertEquals(List.of(), startMove());
         var unlimited = stream.step(new Event.NewRate(false));
         assertEquals(1, unlimited.size());
         stream.step(new Event.NewRate(true));
@@ -54,23 +60,22 @@ class ReplicationStreamTest {
     void aBatchLargerThanTheWindowGoesAlone() {
         var first = start(0, 1_000);
         assertEquals(List.of(), sent(first.getFirst(), 500));
-        assertEquals(500, stream.underWayBytes());
+        assertEquals(0, stream.creditBytes());
         assertEquals(List.of(), start(1, 5));
-        assertEquals(2, stream.step(new Event.Credit(500)).size());
+        assertEquals(2, stream.step(new Event.Credit(500, 0)).size());
     }
 
     @Test
     void aFollowerCannotGiveBackMoreThanItGot() {
         sent(start(0, 5).getFirst(), 5);
         assertInstanceOf(
-                Effect.Violation.class, stream.step(new Event.Credit(6)).getFirst());
-        assertEquals(List.of(), stream.step(new Event.Credit(5)));
+                Effect.Violation.class, stream.step(new Event.Credit(6, 0)).getFirst());
+        assertEquals(List.of(), stream.step(new Event.Credit(5, 0)));
     }
 
     @Test
     void aThrottledPartitionSendsWhatItMayAndMakesUpForTooMuch() {
-        stream.step(new Event.Throttled(partition(0), true));
-        assertEquals(List.of(), start(0, 1_000));
+        assertEquals(List.of(), startMove());
         assertTrue(stream.awaitsAllowance());
         var first = stream.step(new Event.Allowed(5));
         assertEquals(1, first.size());
@@ -82,8 +87,7 @@ class ReplicationStreamTest {
 
     @Test
     void oneThatIsThrottledTakesNothingFromTheOthers() {
-        stream.step(new Event.Throttled(partition(0), true));
-        start(0, 1_000);
+        startMove();
         var free = start(1, 30);
         for (int i = 0; i < 3; i++) {
             var send = assertInstanceOf(Effect.Send.class, free.getFirst());
@@ -91,18 +95,17 @@ class ReplicationStreamTest {
             free = sent(send, 10);
         }
         assertEquals(List.of(), free);
-        assertEquals(30, stream.underWayBytes());
+        assertEquals(70, stream.creditBytes());
     }
 
     @Test
     void turnsAlternateWhileThereIsAnAllowance() {
         var sender = new ReplicationStream(new ReplicationStream.Limits(1_000, 10, true));
-        sender.step(new Event.Throttled(partition(0), true));
-        sender.step(new Event.Start(partition(0), SESSION, Offset.ZERO, new Offset(1_000)));
+        sender.step(new Event.Start(partition(0), SESSION, Offset.ZERO, new Offset(1_000), ADDING));
         sender.step(new Event.Allowed(50));
         var counts = new int[2];
         var reads = new ArrayDeque<Effect.Send>();
-        add(reads, sender.step(new Event.Start(partition(1), SESSION, Offset.ZERO, new Offset(1_000))));
+        add(reads, sender.step(new Event.Start(partition(1), SESSION, Offset.ZERO, new Offset(1_000), IN_SYNC)));
         add(reads, sender.step(new Event.Sent(partition(0), SESSION, new Offset(10), 10)));
         while (!reads.isEmpty() && counts[0] + counts[1] < 20) {
             var send = reads.remove();
@@ -118,9 +121,8 @@ class ReplicationStreamTest {
 
     @Test
     void whoIsThrottledNoLongerSendsAtOnce() {
-        stream.step(new Event.Throttled(partition(0), true));
-        start(0, 1_000);
-        assertEquals(1, stream.step(new Event.Throttled(partition(0), false)).size());
+        startMove();
+        assertEquals(1, stream.step(new Event.Changed(partition(0), IN_SYNC)).size());
         assertEquals(false, stream.awaitsAllowance());
     }
 
@@ -128,8 +130,8 @@ class ReplicationStreamTest {
     void whatIsReadForAnEndedSessionChangesNothing() {
         var old = start(0, 50).getFirst();
         var next = new StreamSession(2);
-        var again = stream.step(new Event.Start(partition(0), next, new Offset(20), new Offset(50)));
-        assertEquals(new Effect.Send(partition(0), next, new Offset(20), 10), again.getFirst());
+        var again = stream.step(new Event.Start(partition(0), next, new Offset(20), new Offset(50), IN_SYNC));
+        assertEquals(new Effect.Send(partition(0), next, new Offset(20), 10, true), again.getFirst());
         assertEquals(List.of(), sent(old, 0));
         assertEquals(new Offset(30), ((Effect.Send) sent(again.getFirst(), 10).getFirst()).from());
     }
@@ -145,7 +147,9 @@ class ReplicationStreamTest {
             var underWay = 0L;
             for (var i = 0; i < ends.length; i++) {
                 ends[i] = random.nextInt(2_000);
-                add(reads, sender.step(new Event.Start(partition(i), SESSION, Offset.ZERO, new Offset(ends[i]))));
+                add(
+                        reads,
+                        sender.step(new Event.Start(partition(i), SESSION, Offset.ZERO, new Offset(ends[i]), IN_SYNC)));
             }
             for (var step = 0; step < 100_000 && (!reads.isEmpty() || underWay > 0); step++) {
                 if (!reads.isEmpty() && random.nextBoolean()) {
@@ -159,7 +163,7 @@ class ReplicationStreamTest {
                 } else {
                     var credit = random.nextLong(underWay + 1);
                     underWay -= credit;
-                    add(reads, sender.step(new Event.Credit(credit)));
+                    add(reads, sender.step(new Event.Credit(credit, 0)));
                 }
                 assertTrue(underWay <= 100, "seed " + seed);
                 checkFair(next, ends, seed);

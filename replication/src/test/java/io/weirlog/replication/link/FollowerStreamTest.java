@@ -1,5 +1,7 @@
 package io.weirlog.replication.link;
 
+import static io.weirlog.replication.core.ReplicationStream.Replica.IN_SYNC;
+import static io.weirlog.replication.core.ReplicationStream.Replica.OUT_OF_SYNC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -123,8 +125,8 @@ class FollowerStreamTest {
                 new OnlyLog(log, copies, slices),
                 outbound,
                 new ReplicationStream.Limits(windowBytes, 1 << 10, true),
-                new FollowerStream.Threads(quick, reading, DelayedTasks.AT_ONCE),
-                () -> {});
+                new FollowerStream.Threads(quick, reading, _ -> reading, DelayedTasks.AT_ONCE),
+                new FollowerStream.Shared(() -> {}, () -> 0, () -> 0));
     }
 
     private int closeSent() {
@@ -164,17 +166,17 @@ class FollowerStreamTest {
                         used.add("reading");
                         task.run();
                     });
-            stream.startSending(partition(1), SESSION, Offset.ZERO, new Offset(1), false);
-            stream.startSending(partition(2), SESSION, Offset.ZERO, new Offset(1), false);
+            sendLive(stream, partition(1));
+            sendLive(stream, partition(2));
             used.clear();
             append(log);
             stream.offer(partition(1), new Offset(2), copy(log));
-            stream.received(new ToLeader.Credit(closeSent()));
+            stream.received(new ToLeader.Credit(closeSent(), 0));
             assertEquals(List.of("reading", "reading"), used);
-            stream.received(new ToLeader.Credit(closeSent()));
+            stream.received(new ToLeader.Credit(closeSent(), 0));
             assertEquals(0, copies.get(), "they would have waited for the disk");
             used.clear();
-            stream.received(new ToLeader.Credit(closeSent()));
+            stream.received(new ToLeader.Credit(closeSent(), 0));
             assertEquals(List.of("quick"), used);
         }
     }
@@ -185,7 +187,7 @@ class FollowerStreamTest {
         var reading = new ArrayDeque<Runnable>();
         try (var log = open(folder)) {
             var stream = stream(log, 1 << 20, Runnable::run, reading::add);
-            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
+            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), IN_SYNC);
             reading.remove().run();
             closeSent();
             for (var i = 0; i < 2; i++) {
@@ -198,19 +200,50 @@ class FollowerStreamTest {
         }
     }
 
-    /// The answer that accepts a follower comes first, and has asked for a quick thread already.
+    private static void sendLive(FollowerStream stream, TopicPartition partition) {
+        stream.startSending(partition, SESSION, Offset.ZERO, Offset.ZERO, IN_SYNC);
+        stream.offer(partition, new Offset(1), Optional.empty());
+    }
+
     @Test
-    void aQuickThreadLeavesAPartitionThatStartsToAReadingOne(@TempDir Path folder) throws Exception {
-        var quick = new ArrayDeque<Runnable>();
-        var reading = new ArrayDeque<Runnable>();
+    void aLiveRecordPassesBacklogsThatWaitForTheDisk(@TempDir Path folder) throws Exception {
+        var disk = new ArrayDeque<Runnable>();
         try (var log = open(folder)) {
-            var stream = stream(log, 1 << 20, quick::add, reading::add);
-            stream.stopSending(PARTITION);
-            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
-            quick.remove().run();
-            assertEquals(0, closeSent());
-            reading.remove().run();
+            var stream = stream(log, 1 << 20, Runnable::run, disk::add);
+            for (var i = 1; i <= 400; i++) {
+                stream.startSending(partition(i), SESSION, Offset.ZERO, new Offset(1), OUT_OF_SYNC);
+            }
+            sendLive(stream, PARTITION);
+            assertEquals(1, slices.size());
+            assertEquals(
+                    PARTITION,
+                    assertInstanceOf(ToFollower.Log.class, sent.getFirst()).partition());
+            assertEquals(4, disk.size());
+            while (!disk.isEmpty()) {
+                disk.remove().run();
+            }
+            assertEquals(401, sent.size());
+            closeSent();
+        }
+    }
+
+    @Test
+    void aClosedSessionGivesUpItsHungLoad(@TempDir Path folder) throws Exception {
+        var disk = new ArrayDeque<Runnable>();
+        try (var log = open(folder)) {
+            var stream = stream(log, 1 << 10, Runnable::run, disk::add);
+            stream.startSending(partition(1), SESSION, Offset.ZERO, new Offset(1), OUT_OF_SYNC);
+            stream.startSending(partition(2), SESSION, Offset.ZERO, new Offset(1), OUT_OF_SYNC);
+            var hung = disk.remove();
+            stream.received(new ToLeader.Say(partition(1), new FollowerMessage.Close(new StreamSession(0))));
+            assertEquals(0, disk.size());
+            stream.received(new ToLeader.Say(partition(1), new FollowerMessage.Close(SESSION)));
+            disk.remove().run();
+            hung.run();
             assertEquals(1, sent.size());
+            assertEquals(
+                    partition(2),
+                    assertInstanceOf(ToFollower.Log.class, sent.getFirst()).partition());
             closeSent();
         }
     }
@@ -223,10 +256,9 @@ class FollowerStreamTest {
             append(log);
             var stream = stream(log, 1 << 20, tasks::add, Runnable::run);
             for (var i = 0; i < partitions; i++) {
-                stream.startSending(partition(i), SESSION, new Offset(1), new Offset(1), false);
+                stream.startSending(partition(i), SESSION, new Offset(1), new Offset(1), IN_SYNC);
             }
-            stream.startSending(partition(partitions), SESSION, Offset.ZERO, new Offset(1), false);
-            closeSent();
+            tasks.remove().run();
             for (var i = 0; i < partitions; i++) {
                 stream.offer(partition(i), new Offset(2), copy(log));
             }
@@ -242,7 +274,7 @@ class FollowerStreamTest {
     void aLogThatIsClosedMeanwhileDoesNotEndTheStreamOfTheOthers(@TempDir Path folder) throws Exception {
         var log = open(folder);
         log.close();
-        stream(log).startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
+        stream(log).startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), IN_SYNC);
         assertEquals(List.of(), ends);
         var said = assertInstanceOf(ToFollower.Say.class, sent.getLast());
         assertInstanceOf(LeaderMessage.Refused.class, said.message());
@@ -253,9 +285,9 @@ class FollowerStreamTest {
     void aStreamThatFailsClosesWhatItHasRead(@TempDir Path folder) throws Exception {
         var reading = new ArrayDeque<Runnable>();
         try (var log = open(folder)) {
-            var stream = stream(log, 1 << 20, Runnable::run, reading::add);
-            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
-            stream.startSending(FAULTY, SESSION, Offset.ZERO, new Offset(1), false);
+            var stream = stream(log, 1 << 20, reading::add, reading::add);
+            sendLive(stream, PARTITION);
+            sendLive(stream, FAULTY);
             reading.remove().run();
             assertEquals(1, ends.size());
             var unsent = slices.getFirst();
@@ -268,7 +300,7 @@ class FollowerStreamTest {
     void recordsTellTheWatermarkAndNoMessageBesideThem(@TempDir Path folder) throws Exception {
         try (var log = open(folder)) {
             var stream = stream(log);
-            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), false);
+            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), IN_SYNC);
             append(log);
             var moved = new LeaderMessage.Moved(SESSION, new LeaderMessage.Progress(new Offset(1), Offset.ZERO));
             stream.answer(PARTITION, moved);

@@ -84,7 +84,8 @@ class FollowerStreamsTest {
         var streams = new FollowerStreams(
                 leaders,
                 new ReplicationStream.Limits(1 << 20, 1 << 10, true),
-                new FollowerStream.Threads(tasks::add, tasks::add, DelayedTasks.AT_ONCE),
+                new FollowerStream.Threads(tasks::add, tasks::add, _ -> tasks::add, DelayedTasks.AT_ONCE),
+                new WindowMemory(0),
                 () -> 0);
         var former = streams.accept(FOLLOWER, new Deaf());
         var newest = streams.accept(FOLLOWER, new Deaf());
@@ -103,7 +104,9 @@ class FollowerStreamsTest {
         var streams = new FollowerStreams(
                 leaders,
                 new ReplicationStream.Limits(1 << 20, 1 << 10, true),
-                new FollowerStream.Threads(Runnable::run, Runnable::run, (task, delayMillis) -> looks.add(task)),
+                new FollowerStream.Threads(
+                        Runnable::run, Runnable::run, _ -> Runnable::run, (task, delayMillis) -> looks.add(task)),
+                new WindowMemory(0),
                 () -> nowNanos);
         return streams.accept(FOLLOWER, new Outbound<>() {
             @Override

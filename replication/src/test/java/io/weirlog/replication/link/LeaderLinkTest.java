@@ -46,8 +46,8 @@ class LeaderLinkTest {
         };
     };
 
-    private final LeaderLink link =
-            new LeaderLink(new BrokerId(2), transport, LeaderLink.Timing.DEFAULT, Runnable::run, () -> new Random(1));
+    private final LeaderLink link = new LeaderLink(
+            new BrokerId(2), transport, LeaderLink.Timing.DEFAULT, Runnable::run, () -> new Random(1), () -> 8 << 20);
 
     private final LeaderLink.User user = new LeaderLink.User() {
         @Override
@@ -173,6 +173,13 @@ class LeaderLinkTest {
         link.renewIfStalled(2_000);
         link.renewIfStalled(3_000);
         assertEquals(2, streams.size(), "the new stream has all its credit");
+
+        streams.getLast().received(new FromLeader(PARTITION, batches, 1 << 20, () -> {}));
+        link.renewIfStalled(4_000);
+        streams.getLast().received(new FromLeader(PARTITION, batches, 100, () -> {}));
+        waiting.getLast().run();
+        link.renewIfStalled(4_500);
+        assertEquals(3, streams.size(), "the credit of backlogs waits, though a live record has passed");
     }
 
     /// Credit beside each acknowledgement of a small batch would cost the leader as much again.
@@ -187,9 +194,9 @@ class LeaderLinkTest {
         link.say(PARTITION, ack);
         assertEquals(List.of(new ToLeader.Say(PARTITION, ack)), sent);
         link.tick(TICK_MILLIS);
-        assertEquals(new ToLeader.Credit(1_000), sent.getLast());
+        assertEquals(new ToLeader.Credit(1_000, 8 << 20), sent.getLast());
         streams.getFirst().received(new FromLeader(PARTITION, batches, 300_000, () -> {}));
         link.say(PARTITION, ack);
-        assertEquals(new ToLeader.Credit(300_000), sent.getLast());
+        assertEquals(new ToLeader.Credit(300_000, 8 << 20), sent.getLast());
     }
 }

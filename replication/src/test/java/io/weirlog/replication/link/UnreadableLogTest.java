@@ -1,5 +1,6 @@
 package io.weirlog.replication.link;
 
+import static io.weirlog.replication.core.ReplicationStream.Replica.IN_SYNC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -61,8 +62,8 @@ class UnreadableLogTest implements FollowerStream.Leaders, Outbound<ToFollower> 
                 this,
                 this,
                 new ReplicationStream.Limits(1 << 20, 1 << 16, true),
-                new FollowerStream.Threads(Runnable::run, Runnable::run, DelayedTasks.AT_ONCE),
-                () -> {});
+                new FollowerStream.Threads(Runnable::run, Runnable::run, _ -> Runnable::run, DelayedTasks.AT_ONCE),
+                new FollowerStream.Shared(() -> {}, () -> 0, () -> 0));
     }
 
     private PartitionLog write(TopicPartition id) throws IOException {
@@ -76,7 +77,7 @@ class UnreadableLogTest implements FollowerStream.Leaders, Outbound<ToFollower> 
     }
 
     private void start(TopicPartition id, int session) {
-        stream.startSending(id, new StreamSession(session), Offset.ZERO, new Offset(1), false);
+        stream.startSending(id, new StreamSession(session), Offset.ZERO, new Offset(1), IN_SYNC);
     }
 
     private int ticksUntilRefused(int session) {

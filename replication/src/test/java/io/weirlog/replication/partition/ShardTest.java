@@ -23,6 +23,7 @@ import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.FreshBatches;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ToFollower;
+import io.weirlog.replication.link.WindowMemory;
 import io.weirlog.wire.ReceivedPayload;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -122,9 +123,10 @@ class ShardTest {
         private volatile boolean isFed = true;
 
         BusyStream(Execution.Pool pool) {
-            var threads = new FollowerStream.Threads(pool::executeSoon, pool, (_, _) -> {});
+            var threads = new FollowerStream.Threads(pool::executeSoon, pool, _ -> pool, (_, _) -> {});
             var limits = new ReplicationStream.Limits(1 << 20, 1 << 20, false);
-            stream = new FollowerStreams(new NoLeaders(), limits, threads, () -> 0).accept(new BrokerId(2), this);
+            stream = new FollowerStreams(new NoLeaders(), limits, threads, new WindowMemory(0), () -> 0)
+                    .accept(new BrokerId(2), this);
         }
 
         void feed() {

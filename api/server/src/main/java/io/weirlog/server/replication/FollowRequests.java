@@ -53,9 +53,9 @@ final class FollowRequests {
                 flush(acks, proofs, encoded);
             }
             switch (message) {
-                case ToLeader.Credit(var bytes) ->
+                case ToLeader.Credit(var bytes, var windowBytesMax) ->
                     encoded.add(FollowRequest.newBuilder()
-                            .setCredit(FollowCredit.newBuilder().setBytes(bytes))
+                            .setCredit(FollowCredit.newBuilder().setBytes(bytes).setMaxWindowBytes(windowBytesMax))
                             .build());
                 case ToLeader.Say(var partition, FollowerMessage.Open open) -> {
                     flush(acks, proofs, encoded);
@@ -136,7 +136,8 @@ final class FollowRequests {
                 if (request.getCredit().getBytes() <= 0) {
                     throw new Malformed("a credit of " + request.getCredit().getBytes() + " bytes");
                 }
-                yield List.of(new ToLeader.Credit(request.getCredit().getBytes()));
+                yield List.of(new ToLeader.Credit(
+                        request.getCredit().getBytes(), request.getCredit().getMaxWindowBytes()));
             }
             case INITIAL, REQUEST_NOT_SET -> throw new Malformed("a " + request.getRequestCase() + " within a stream");
         };
