@@ -6,7 +6,6 @@ import io.weirlog.log.LogCopy;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.storage.DeletedDirectory;
 import io.weirlog.replication.directory.DirectorySwitch;
-import io.weirlog.replication.directory.Placement;
 import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.partition.PartitionHost;
@@ -203,7 +202,7 @@ final class DirectoryMove {
         var directory = target.resolve(host.name());
         disks.reports().moveEnded(Optional.of(target));
         disks.directories.movedTo(directory);
-        host.shard().moveTo(services.hosted().shardOf(host.assignment().id(), new Placement.In(directory)), host);
+        services.hosted().moved(host, directory);
         services.logs().resume(host, directory);
         LOG.info("{} has moved from {} to {}", host.name(), source, target);
         // Raise both generations, so that a backup from before the move is recognised as outdated (R10).

@@ -8,6 +8,7 @@ import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.execution.Execution;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.Backfill;
+import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionStatus;
 import io.weirlog.replication.partition.PartitionView;
@@ -38,6 +39,7 @@ public final class HostedPartitions {
     private final Map<Path, List<Shard>> owners = new LinkedHashMap<>();
     private final List<Shard> shards = new ArrayList<>();
     private final Map<TopicPartition, PartitionHost> hosts;
+    private final ShardPlacement<Shard> placed = new ShardPlacement<>();
     /// Owners with a tick in their queue. An owner whose disk hangs gets no second one.
     private final Set<Shard> ticking = ConcurrentHashMap.newKeySet();
 
@@ -124,11 +126,23 @@ public final class HostedPartitions {
         return hosts.size();
     }
 
-    Shard shardOf(TopicPartition id, Placement placement) {
-        var own = placement instanceof Placement.In(var directory)
-                ? Objects.requireNonNull(owners.get(StorageFailures.folderOf(directory)), "a data directory in use")
-                : shards;
-        return own.get(Math.floorMod(id.hashCode(), own.size()));
+    List<TopicPartition> of(TopicId topic) {
+        return placed.partitionsOf(topic);
+    }
+
+    /// Chooses the shard of a partition that is about to be added.
+    Shard place(PartitionAssignment assignment, Placement placement) {
+        var candidates = placement instanceof Placement.In(var directory) ? shardsOf(directory) : shards;
+        return placed.place(assignment.id(), assignment.metadata().replicas().getFirst(), candidates);
+    }
+
+    /// Gives a partition to a shard of the disk to which its directory has moved.
+    void moved(PartitionHost host, Path directory) {
+        host.shard().moveTo(placed.move(host.assignment().id(), shardsOf(directory)), host);
+    }
+
+    private List<Shard> shardsOf(Path directory) {
+        return Objects.requireNonNull(owners.get(StorageFailures.folderOf(directory)), "a data directory in use");
     }
 
     /// The partitions in a data directory.
@@ -154,6 +168,7 @@ public final class HostedPartitions {
     }
 
     Optional<PartitionHost> remove(TopicPartition id) {
+        placed.remove(id);
         return Optional.ofNullable(hosts.remove(id));
     }
 
@@ -209,11 +224,7 @@ public final class HostedPartitions {
 
     private void tick(Shard shard, long nowMillis) {
         ticking.remove(shard);
-        for (var host : hosts.values()) {
-            if (host.shard().current().equals(shard)) {
-                host.tick(nowMillis);
-            }
-        }
+        shard.tickPartitions(nowMillis);
     }
 
     // Shutdown.

@@ -12,7 +12,9 @@ import io.weirlog.replication.directory.StorageFailures;
 import io.weirlog.replication.directory.StoredLogs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ final class LeftoverLogs {
     private final StoredLogs stored;
     private final HistoryMarks marks;
     private final DiskThreads threads;
+    private final Map<Path, TopicSweeps> straySweeps = new ConcurrentHashMap<>();
 
     LeftoverLogs(ReplicaDisks disks, DiskThreads threads) {
         this.storage = disks.logStorage;
@@ -97,10 +100,14 @@ final class LeftoverLogs {
     void deleteStrays(Set<TopicId> deleted) {
         deleteTails(deleted);
         for (var root : directories.online()) {
-            deleteLater(
-                    root.resolve(KeptTails.FOLDER),
-                    () -> marks.deletableStrays(root).forEach(stray -> deleteIfOf(deleted, stray)));
+            straySweeps.computeIfAbsent(root, this::sweepsOf).add(deleted);
         }
+    }
+
+    private TopicSweeps sweepsOf(Path root) {
+        return new TopicSweeps(
+                task -> deleteLater(root.resolve(KeptTails.FOLDER), task),
+                deleted -> marks.deletableStrays(root).forEach(stray -> deleteIfOf(deleted, stray)));
     }
 
     void deleteClosed(Path directory) throws IOException {

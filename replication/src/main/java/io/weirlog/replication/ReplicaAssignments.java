@@ -11,7 +11,6 @@ import io.weirlog.replication.partition.HostServices;
 import io.weirlog.replication.partition.PartitionAssignment;
 import io.weirlog.replication.partition.PartitionHost;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -60,7 +59,7 @@ public final class ReplicaAssignments {
                 directories.place(assignment.displayName(), assignment.isNew(), moves.requested(assignment.id()));
         var host = new PartitionHost(
                 assignment,
-                hosted.shardOf(assignment.id(), placement),
+                hosted.place(assignment, placement),
                 services,
                 logs,
                 StreamSession.afterReplicas(replicasTaken++));
@@ -137,11 +136,7 @@ public final class ReplicaAssignments {
     }
 
     private void releaseTopic(TopicId topicId, Consumer<PartitionHost> disposal) {
-        for (var id : List.copyOf(hosted.byId().keySet())) {
-            if (id.topicId().equals(topicId)) {
-                release(id, disposal);
-            }
-        }
+        hosted.of(topicId).forEach(id -> release(id, disposal));
     }
 
     private void release(TopicPartition id, Consumer<PartitionHost> disposal) {

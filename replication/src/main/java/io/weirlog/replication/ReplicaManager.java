@@ -136,6 +136,7 @@ public final class ReplicaManager implements AutoCloseable {
         var windows = new WindowMemory(execution.heapBytes());
         this.services = new HostServices(
                 self,
+                config.shards(),
                 clock,
                 disks.syncer,
                 transport,

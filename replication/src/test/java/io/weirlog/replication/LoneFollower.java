@@ -23,6 +23,7 @@ import io.weirlog.replication.partition.IsrController;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.sync.SyncConfig;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -50,10 +51,14 @@ final class LoneFollower implements DiskSpace, AutoCloseable {
 
     LoneFollower(Path folder) throws IOException {
         // With a second directory each shard has a thread of its own.
+        this(List.of(folder.resolve("a"), folder.resolve("b")), 1);
+    }
+
+    LoneFollower(List<Path> folders, int shards) throws IOException {
         var config = new ReplicaManagerConfig(
-                List.of(DataDirectory.of(folder.resolve("a")), DataDirectory.of(folder.resolve("b"))),
+                folders.stream().map(DataDirectory::of).toList(),
                 AbsentDirectories.NONE,
-                1,
+                shards,
                 1024,
                 new SyncConfig(1, true),
                 1,
@@ -142,17 +147,25 @@ final class LoneFollower implements DiskSpace, AutoCloseable {
 
     /// Sends one record of 500 bytes. All records have the same key.
     void sendRecord(StreamSession session, long offset, long highWatermark) {
+        send(new LeaderMessage.Batches(session, batch(offset, 500), progress(highWatermark, 0)), () -> {});
+    }
+
+    static ByteBuffer batch(long offset, int valueBytes) {
         var builder = new RecordBatchBuilder(Compression.NONE, 1024);
-        builder.append(System.currentTimeMillis(), new byte[] {1}, new byte[500], List.of());
+        builder.append(System.currentTimeMillis(), new byte[] {1}, new byte[valueBytes], List.of());
         var batch = builder.build();
         batch.putLong(BatchFormat.BASE_OFFSET_AT, offset);
         batch.putInt(BatchFormat.LEADER_EPOCH_AT, EPOCH);
-        send(new LeaderMessage.Batches(session, batch, progress(highWatermark, 0)), () -> {});
+        return batch;
     }
 
     /// @param released runs once the broker no longer holds the message
     void send(LeaderMessage message, Runnable released) {
-        Objects.requireNonNull(stream).received(new FromLeader(LonePartition.ID, message, 0, released));
+        send(new FromLeader(LonePartition.ID, message, 0, released));
+    }
+
+    void send(FromLeader message) {
+        Objects.requireNonNull(stream).received(message);
     }
 
     @Override

@@ -123,7 +123,7 @@ class TickTest {
             assertTrue(partitions.assignments().awaitOpen(List.of(BUSY, FOLLOWED), 20_000));
             awaitATick();
             clock.stepNanos.addAndGet(-TimeUnit.HOURS.toNanos(1));
-            // A partition skips ticks from before its last one, until something wakes it.
+            // A resting partition skips ticks until something wakes it.
             partitions.assignments().assign(assignment(BUSY, OTHER, 1));
             partitions.assignments().assign(assignment(FOLLOWED, OTHER, 1));
 

@@ -41,6 +41,8 @@ public final class DataDirectories {
     private final Map<Path, Optional<String>> folders = new LinkedHashMap<>();
     /// The location of each partition, by the name of its directory.
     private final Map<String, Place> places = new HashMap<>();
+    /// The number of places in each folder.
+    private final Map<Path, Integer> counts = new HashMap<>();
     /// Directories whose deletion was interrupted.
     private final List<Path> deleted = new ArrayList<>();
     /// The names of directories that the broker should have had at its start, until their logs are open.
@@ -96,7 +98,7 @@ public final class DataDirectories {
                 deleted.add(interrupted.discardOriginal());
             } else if (online().size() == folders.size() && !uncertain.hasAbsentDirectory()) {
                 interrupted.restore();
-                places.put(name, new Place(folder, 0));
+                put(name, new Place(folder, 0));
                 LOG.info("{} stays in {}: its move was interrupted", name, folder);
             }
         } catch (IOException e) {
@@ -116,10 +118,9 @@ public final class DataDirectories {
 
     /// The online folders in the order in which they get partitions: the emptiest first, cordoned ones last.
     public synchronized List<Path> byPreference() {
-        var counts = new HashMap<Path, Long>();
         return online().stream()
                 .sorted(Comparator.comparing(this::isCordoned)
-                        .thenComparingLong(folder -> counts.computeIfAbsent(folder, this::partitionsIn)))
+                        .thenComparingInt(folder -> counts.getOrDefault(folder, 0)))
                 .toList();
     }
 
@@ -127,7 +128,7 @@ public final class DataDirectories {
         found.foreign().forEach(name -> LOG.warn("{} is not a partition directory: ignoring it", folder.resolve(name)));
         found.deleted().forEach(name -> deleted.add(folder.resolve(name)));
         for (var name : found.inUse()) {
-            if (places.putIfAbsent(name, new Place(folder, 0)) != null) {
+            if (!putIfAbsent(name, folder)) {
                 uncertain.foundAgain(name, folder.resolve(name));
             }
         }
@@ -162,7 +163,7 @@ public final class DataDirectories {
             if (problem.isPresent()) {
                 return new Placement.Offline(problem.get());
             }
-            places.put(name, known.withUsers(known.users() + 1));
+            put(name, known.withUsers(known.users() + 1));
             return new Placement.In(known.folder().resolve(name));
         }
         var online = online();
@@ -177,7 +178,7 @@ public final class DataDirectories {
         }
         var chosen = wanted.filter(folder -> online.contains(folder) && !isCordoned(folder))
                 .orElseGet(() -> byPreference().getFirst());
-        places.put(name, new Place(chosen, 1));
+        put(name, new Place(chosen, 1));
         return new Placement.In(chosen.resolve(name));
     }
 
@@ -206,10 +207,24 @@ public final class DataDirectories {
         return Optional.ofNullable(places.get(name)).map(Place::folder);
     }
 
-    private long partitionsIn(Path folder) {
-        return places.values().stream()
-                .filter(place -> place.folder().equals(folder))
-                .count();
+    private void put(String name, Place place) {
+        remove(name);
+        places.put(name, place);
+        counts.merge(place.folder(), 1, Integer::sum);
+    }
+
+    private boolean putIfAbsent(String name, Path folder) {
+        var isAbsent = !places.containsKey(name);
+        if (isAbsent) {
+            put(name, new Place(folder, 0));
+        }
+        return isAbsent;
+    }
+
+    private Optional<Place> remove(String name) {
+        var former = Optional.ofNullable(places.remove(name));
+        former.ifPresent(place -> counts.merge(place.folder(), -1, Integer::sum));
+        return former;
     }
 
     /// Records that a partition's directory no longer exists under its name.
@@ -218,9 +233,11 @@ public final class DataDirectories {
         if (uncertain.dropCopy(name, directory)) {
             return;
         }
-        places.computeIfPresent(name, (_, place) -> place.users() <= 1 ? null : place.withUsers(place.users() - 1));
+        remove(name)
+                .filter(place -> place.users() > 1)
+                .ifPresent(place -> put(name, place.withUsers(place.users() - 1)));
         for (var copy : uncertain.copiesOf(name)) {
-            if (places.putIfAbsent(name, new Place(StorageFailures.folderOf(copy), 0)) == null) {
+            if (putIfAbsent(name, StorageFailures.folderOf(copy))) {
                 uncertain.dropCopy(name, copy);
             }
         }
@@ -279,8 +296,8 @@ public final class DataDirectories {
 
     /// Notes the folder that a partition's directory is in now.
     public synchronized void movedTo(Path directory) {
-        places.computeIfPresent(
-                nameOf(directory), (_, place) -> new Place(StorageFailures.folderOf(directory), place.users()));
+        var name = nameOf(directory);
+        remove(name).ifPresent(place -> put(name, new Place(StorageFailures.folderOf(directory), place.users())));
     }
 
     /// Puts aside the directories of partitions whose names are not in `expected`. One that cannot be moved stays in

@@ -54,6 +54,17 @@ public final class CallerRunsExecutor {
         }
     }
 
+    /// Runs `work` so that the tasks that it submits go to their own threads at once.
+    public static void without(Runnable work) {
+        var own = OF_THREAD.get();
+        OF_THREAD.set(null);
+        try {
+            work.run();
+        } finally {
+            OF_THREAD.set(own);
+        }
+    }
+
     private void leaveAll() {
         if (!tasks.isEmpty()) {
             // Copy first, because a task may call `within` again on this thread.

@@ -17,6 +17,7 @@ import io.weirlog.replication.core.FollowerPartition;
 import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.directory.KeptTails;
+import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.replication.link.FromLeader;
 import io.weirlog.replication.link.LeaderLink;
 import java.io.IOException;
@@ -44,6 +45,10 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     /// Copies of truncated records up to this size may use the disk reserve, because a follower with a full disk must
     /// truncate before it can apply its leader's deletions.
     private static final long SMALL_TAIL_BYTES = 1 << 20;
+
+    /// From this many shards on, their own threads write large batches. A smaller broker has no processor to spare, so
+    /// the connection's thread writes the bytes while they are in its cache.
+    private static final int HANDOVER_SHARDS_MIN = 3;
 
     private final RoleContext host;
     private final HostServices services;
@@ -136,6 +141,14 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void received(FromLeader message, Runnable done) {
+        if (message.bytes() >= Shard.LARGE_BATCH_BYTES && services.shards() >= HANDOVER_SHARDS_MIN) {
+            CallerRunsExecutor.without(() -> enqueue(message, done));
+        } else {
+            enqueue(message, done);
+        }
+    }
+
+    private void enqueue(FromLeader message, Runnable done) {
         // A `Moved` holds no network buffer, so it may outlive `done`.
         moved.add(message.message())
                 .ifPresentOrElse(waiting -> deliver(() -> new FollowerEvent.Received(waiting.take()), done), done);

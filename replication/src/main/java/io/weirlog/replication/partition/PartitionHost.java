@@ -33,8 +33,6 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     /// The longest time for which an idle partition skips ticks. Such rare ticks are cheap, and catch any missed work.
     private static final long REST_MILLIS_MAX = 30_000;
 
-    private static final long NONE = Long.MIN_VALUE;
-
     private final ShardBinding shard;
     private final HostServices services;
     private final Disk disk;
@@ -54,10 +52,6 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     private volatile PartitionAssignment handed;
 
     private volatile boolean logIsKept;
-    /// Ticks before this time are skipped, unless the partition is woken.
-    private long restsUntilMillis = NONE;
-    /// The time of the last skipped tick, which the role has not received yet.
-    private long missedTickMillis = NONE;
 
     /// The blocking operations that partitions delegate to disk threads.
     public interface Disk {
@@ -287,7 +281,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         if (published.isClosed()) {
             return;
         }
-        restsUntilMillis = NONE;
+        shard.current().ticks().wake(this);
         roles.end(AppendResult.UnknownCause.STORAGE_FAILED, message);
         published.publish(new PartitionView.Failed(message));
         turn.refuse();
@@ -319,6 +313,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         signalIfSettled();
         repairs.release();
         maintenance.release();
+        shard.current().ticks().remove(this);
         return log.letGo();
     }
 
@@ -374,21 +369,14 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         roles.leader().ifPresent(leader -> leader.gone(stream));
     }
 
-    /// Runs a tick, unless the partition is idle. Idle partitions skip ticks, because each tick would load dozens of
-    /// objects from memory and a broker has thousands of them.
-    ///
-    /// @param shardMillis when the owner began to tick its partitions
-    public void tick(long shardMillis) {
-        if (shardMillis < restsUntilMillis) {
-            missedTickMillis = shardMillis;
+    /// Runs a tick, and lets an idle partition rest. Each tick loads dozens of objects from memory, and a broker has
+    /// thousands of partitions.
+    @Override
+    public void tick() {
+        if (published.isClosed()) {
+            shard.current().forget(this);
             return;
         }
-        restsUntilMillis = NONE;
-        missedTickMillis = NONE;
-        Shard.guarded(this, this::tickAndRest);
-    }
-
-    private void tickAndRest() {
         diskFailures.tick();
         repairs.tick();
         maintenance.tick();
@@ -399,7 +387,10 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         // Read the clock again, because the role may have begun after the shard's tick did.
         var nowMillis = services.nowMillis();
         tickRole(nowMillis);
-        restsUntilMillis = nowMillis + Math.min(restMillis(), REST_MILLIS_MAX);
+        var restMillis = Math.min(restMillis(), REST_MILLIS_MAX);
+        if (restMillis > 0) {
+            shard.current().ticks().rest(this, nowMillis + restMillis);
+        }
     }
 
     private void tickRole(long nowMillis) {
@@ -423,12 +414,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
     /// period as follower lag.
     @Override
     public void wake() {
-        restsUntilMillis = NONE;
-        var missedMillis = missedTickMillis;
-        if (missedMillis != NONE) {
-            missedTickMillis = NONE;
-            Shard.guarded(this, () -> tickRole(missedMillis));
-        }
+        shard.current().ticks().wake(this).ifPresent(missedMillis -> Shard.guarded(this, () -> tickRole(missedMillis)));
     }
 
     /// Retries a role change or sync that was postponed, for example by the limit on open files.

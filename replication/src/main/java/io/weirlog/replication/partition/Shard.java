@@ -46,6 +46,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
     private final Set<Member> active = new LinkedHashSet<>();
     /// Partitions with pending requests, whose deadlines must be checked.
     private final Set<Member> waiting = new LinkedHashSet<>();
+    private final TickSchedule<Member> ticks = new TickSchedule<>();
     private long nextTickNanos;
     private volatile boolean closing;
     /// Fails if the owner dies.
@@ -63,6 +64,9 @@ public final class Shard implements Execution.Turns, AutoCloseable {
 
         /// Called before each append and each task for this partition.
         void wake();
+
+        /// Does the periodic work of a partition that is due in [Shard#ticks].
+        void tick();
 
         /// Takes an append, to be written at the end of the turn.
         void collect(AppendCommand command);
@@ -175,7 +179,7 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         active.clear();
         var now = clock.nanoTime();
         if (now - nextTickNanos >= 0) {
-            tick(now);
+            expire(now);
             nextTickNanos = now + TICK_NANOS;
         }
         return worked > 0;
@@ -205,7 +209,17 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         });
     }
 
-    private void tick(long nowNanos) {
+    /// Only the owner thread may use the schedule.
+    TickSchedule<Member> ticks() {
+        return ticks;
+    }
+
+    /// Ticks the partitions that do not rest. Only the owner thread may call it, in a task.
+    public void tickPartitions(long nowMillis) {
+        ticks.due(nowMillis).forEach(member -> guarded(member, member::tick));
+    }
+
+    private void expire(long nowNanos) {
         for (var each = waiting.iterator(); each.hasNext(); ) {
             var member = each.next();
             guarded(member, () -> member.expire(nowNanos));
@@ -247,9 +261,10 @@ public final class Shard implements Execution.Turns, AutoCloseable {
         }
     }
 
-    /// Releases a partition that another shard is about to own. Only the owner thread may call it, in a task.
+    /// Releases a partition that has closed or gets another owner. Only the owner thread may call it, in a task.
     void forget(Member member) {
         waiting.remove(member);
+        ticks.remove(member);
     }
 
     /// Lets the owner thread finish its queued work, and waits for it to end.

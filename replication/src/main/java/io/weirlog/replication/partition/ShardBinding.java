@@ -63,7 +63,8 @@ public final class ShardBinding {
                 bind(next);
                 next.wake();
             });
-            held = new ArrayList<>();
+            // The partition enters the next owner's schedule of ticks by waking.
+            held = new ArrayList<>(List.of(member::wake));
         }
         former.wake();
     }

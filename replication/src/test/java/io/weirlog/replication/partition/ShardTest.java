@@ -176,6 +176,9 @@ class ShardTest {
 
     private record Written(CompletableFuture<Thread> by) implements Shard.Member {
         @Override
+        public void tick() {}
+
+        @Override
         public String name() {
             return "written-0";
         }
