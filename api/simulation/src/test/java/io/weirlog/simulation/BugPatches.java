@@ -96,7 +96,7 @@ final class BugPatches {
             case UNLIMITED_MOVES_STAND_STILL ->
                 List.of(former("io.weirlog.replication.ReplicaManager", "<init>", "isPresent", "isThrottled"));
             case TOPICS_OF_OLD_INDEX ->
-                List.of(former("io.weirlog.server.coordinator.FollowedTopics", "follow", "at", "asTheyWere"));
+                List.of(former("io.weirlog.server.coordinator.FollowedTopics", "get", "at", "asTheyWere"));
             case READS_JUDGED_BY_OLD_WATERMARK ->
                 List.of(former("io.weirlog.server.partition.ReplicaRead", "readLeader", "comingEnd", "watermark"));
             case DAMAGE_NOT_REPAIRED ->

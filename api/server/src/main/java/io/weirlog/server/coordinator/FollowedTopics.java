@@ -7,26 +7,37 @@ import java.util.HashMap;
 
 /// The cluster's topics in the form that machines take, built once for all machines of a kind. One thread updates them;
 /// any thread reads.
+///
+/// The first reader after a change builds them. That visits all topics, which must not delay the metadata feed.
 public final class FollowedTopics {
     private final CoordinatorTopic own;
-    private volatile Topics topics = Topics.NONE;
+    private volatile Newest newest = new Newest(MetadataImage.EMPTY, 0);
+    private Topics topics = Topics.NONE;
+    private long builtChanges;
+
+    /// @param changes how often the topics have changed
+    private record Newest(MetadataImage image, long changes) {}
 
     /// @param own the kind's topic: until it exists there is no machine, so nothing is built
     public FollowedTopics(CoordinatorTopic own) {
         this.own = own;
     }
 
-    public Topics get() {
+    public synchronized Topics get() {
+        var followed = newest;
+        if (followed.changes() != builtChanges) {
+            topics = own.in(followed.image()).isEmpty() ? Topics.NONE : all(followed.image());
+            builtChanges = followed.changes();
+        } else if (topics != Topics.NONE
+                && topics.metadataIndex() != followed.image().index()) {
+            topics = topics.at(followed.image().index());
+        }
         return topics;
     }
 
     /// See [CoordinatorKind#follow].
     public void follow(MetadataImage image, boolean topicsChanged) {
-        if (topicsChanged) {
-            topics = own.in(image).isEmpty() ? Topics.NONE : all(image);
-        } else if (topics != Topics.NONE) {
-            topics = topics.at(image.index());
-        }
+        newest = new Newest(image, newest.changes() + (topicsChanged ? 1 : 0));
     }
 
     private static Topics all(MetadataImage image) {

@@ -18,7 +18,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Tracks when brokers were fenced, partitions lost their leader, and replicas fell out of sync, because the metadata
 /// have no such times. It keeps only ongoing problems and recent broker registrations.
@@ -28,7 +30,7 @@ public final class TroubleTimes implements MetadataListener {
 
     private final InstantSource clock;
     private final Map<BrokerId, Since> fenced = new HashMap<>();
-    private final Map<TopicPartition, PartitionTimes> partitions = new HashMap<>();
+    private final NavigableMap<TopicPartition, PartitionTimes> partitions = new TreeMap<>();
     private final Map<BrokerId, ArrayDeque<Instant>> registrations = new HashMap<>();
     /// The last seen epoch of each broker.
     private final Map<BrokerId, BrokerEpoch> lives = new HashMap<>();
@@ -164,7 +166,9 @@ public final class TroubleTimes implements MetadataListener {
                 case MetadataEvent.PartitionChanged(var topic, var _, var partition, var _) ->
                     changed(new TopicPartition(topic, partition.partition()), partition, now);
                 case MetadataEvent.TopicDeleted(var topic, var _) ->
-                    partitions.keySet().removeIf(id -> id.topicId().equals(topic));
+                    partitions
+                            .subMap(new TopicPartition(topic, 0), new TopicPartition(topic, Integer.MAX_VALUE))
+                            .clear();
                 // New partitions may be given to brokers that are out of service.
                 case MetadataEvent.TopicCreated(var topic) -> created(topic.id(), topic.partitions(), now);
                 case MetadataEvent.PartitionsCreated created -> created(created.topicId(), created.added(), now);

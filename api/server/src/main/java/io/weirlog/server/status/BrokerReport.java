@@ -7,6 +7,8 @@ import io.weirlog.metadata.controller.LogEnd;
 import io.weirlog.replication.directory.DirectoryAdvice;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -36,10 +38,10 @@ public record BrokerReport(
         List<DirectoryAdvice> advice) {
     public BrokerReport {
         advice = List.copyOf(advice);
-        logs = Map.copyOf(logs);
+        logs = Collections.unmodifiableMap(new HashMap<>(logs)); // Not `Map.copyOf`: see `TopicPartition`.
         fullDirectories = List.copyOf(fullDirectories);
         failedDirectories = List.copyOf(failedDirectories);
         directoriesSince = Map.copyOf(directoriesSince);
-        replicas = Map.copyOf(replicas);
+        replicas = Collections.unmodifiableMap(new HashMap<>(replicas));
     }
 }
