@@ -26,6 +26,7 @@ class LoadTest {
                         "--mebibytes=1",
                         "--warm-up-seconds=1",
                         "--rounds=1",
+                        "--keys=0,10",
                         "--rate=100",
                         "--latency-seconds=1",
                         "--transaction-seconds=1",
@@ -48,6 +49,12 @@ class LoadTest {
                         "--seconds=1",
                         "--latency-warm-up-seconds=0");
         assertEquals(0, exitCode);
+    }
+
+    @Test
+    @Tag("long")
+    void aSmallRunThroughTheProxyEndsWell() {
+        assertEquals(0, new Scale().execute("--case=distant_client", "--only=weirlog fsync", "--quick", "--rounds=1"));
     }
 
     @Test
