@@ -196,8 +196,6 @@ class QuorumGuardsTest {
     void aControllerThatStopsWaitsUntilTheOthersAreAMajority() throws Exception {
         try (var cluster = new TestCluster(folder, 3, 3)
                 .with(ConfigKeys.ROLES, "controller")
-                // A controller does not wait during an election, so a pause of this process must not cause one.
-                .with(ConfigKeys.CONTROLLER_ELECTION_TIMEOUT_MS, "2000")
                 .with(ConfigKeys.SHUTDOWN_GRACE, "8s")) {
             cluster.start(1, 2, 3);
             cluster.node(3).node.close();

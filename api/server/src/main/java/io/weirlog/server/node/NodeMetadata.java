@@ -333,15 +333,14 @@ final class NodeMetadata implements BrokerMetadata, AutoCloseable {
     }
 
     /// Waits until the other controllers form a majority without this one, for example after one of them has restarted.
-    /// Returns at once if no controller is active.
     void awaitDispensable(Duration timeout) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (quorumService()
-                .voters()
-                .join()
-                .filter(voters -> !voters.againstStopOf(config.nodeId().value()).isEmpty())
-                .isPresent()) {
-            if (System.nanoTime() - deadlineNanos >= 0) {
+        long beginNanos = System.nanoTime();
+        var wait = new StopWait(
+                config.nodeId().value(), config.cluster().liveness().electionTimeoutMillis());
+        while (wait.continues(
+                quorumService().voters().join(),
+                Duration.ofNanos(System.nanoTime() - beginNanos).toMillis())) {
+            if (System.nanoTime() - beginNanos >= timeout.toNanos()) {
                 LOG.warn("stopping although the other controllers do not form a majority");
                 return;
             }
