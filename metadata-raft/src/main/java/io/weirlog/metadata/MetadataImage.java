@@ -21,6 +21,7 @@ import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +52,14 @@ public final class MetadataImage {
 
     public History history() {
         return state.history();
+    }
+
+    /// Returns the cluster's identity, or empty text below feature level 4. Unlike the cluster id it is random, so only
+    /// copies of these metadata share it.
+    public String clusterIdentity() {
+        return history().eras().isEmpty()
+                ? ""
+                : HexFormat.of().toHexDigits(history().origin());
     }
 
     /// Returns this image's position in the metadata history, or empty below feature level 4.

@@ -196,6 +196,13 @@ public final class Admin {
                 ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout));
     }
 
+    /// Returns the random id that tells this cluster from others with the same cluster id; empty below feature level 4.
+    public Optional<String> clusterIdentity() {
+        var answer = calls.call(
+                ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance(), timeout);
+        return Optional.of(answer.getClusterIdentity()).filter(identity -> !identity.isEmpty());
+    }
+
     /// Returns each node's roles and version, ordered by id. Takes two seconds if a node does not respond.
     public List<NodeDescription> describeNodes() {
         var request = DescribeClusterRequest.newBuilder().setWithVersions(true).build();

@@ -7,12 +7,14 @@ import java.util.Optional;
 /// The settings that all parts of one client share.
 ///
 /// @param bootstrap brokers to ask first; never empty
+/// @param bootstrapOnly whether the addresses that brokers advertise stay unused
 /// @param metadataMaxAge how often to look for partitions that were added
 /// @param maxMessageBytes the largest message taken from a broker
 /// @param tls absent for plaintext connections
 /// @param login absent if calls are anonymous or authenticated by a certificate
 record ClientConfig(
         List<Address> bootstrap,
+        boolean bootstrapOnly,
         String clientId,
         Duration requestTimeout,
         Duration metadataMaxAge,

@@ -38,6 +38,7 @@ final class Connections implements AutoCloseable {
 
     private final ConcurrentMap<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final AvoidedAddresses avoided = new AvoidedAddresses();
+    private final ClusterIdentity identity = new ClusterIdentity();
     private final KnownBrokers brokers;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -75,6 +76,7 @@ final class Connections implements AutoCloseable {
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .userAgent("weirlog-java")
                 .intercept(new EndedCallGuard())
+                .intercept(identity.interceptor(address, config.bootstrap().contains(address)))
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(name()))
                 .maxInboundMessageSize(config.maxMessageBytes())
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
@@ -123,7 +125,7 @@ final class Connections implements AutoCloseable {
     /// Records that a broker responded. Periodically fetches the broker list from it, for failover.
     void reached(Address address) {
         avoided.reached(address);
-        if (brokers.takeDue(System.nanoTime()) && !isClosed()) {
+        if (!config.bootstrapOnly() && brokers.takeDue(System.nanoTime()) && !isClosed()) {
             var call = channel(address)
                     .newCall(
                             ClusterServiceGrpc.getDescribeClusterMethod(),
@@ -151,8 +153,13 @@ final class Connections implements AutoCloseable {
         }
     }
 
+    /// Returns false for a learned address that the options forbid, or that has recently led to another cluster.
+    boolean mayUse(Address address) {
+        return config.bootstrapOnly() ? config.bootstrap().contains(address) : !identity.isForeign(address);
+    }
+
     boolean isWorthTrying(Address address) {
-        return avoided.isWorthTrying(address, System.nanoTime());
+        return mayUse(address) && avoided.isWorthTrying(address, System.nanoTime());
     }
 
     boolean isClosed() {

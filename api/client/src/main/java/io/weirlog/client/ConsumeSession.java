@@ -10,6 +10,7 @@ import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.Pause;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Resume;
+import io.weirlog.v1.Routing;
 import io.weirlog.wire.Framed;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.Source {
     private final ConsumerOptions options;
     private final String clientId;
+    private final Connections connections;
     private final Runnable onArrival;
     private final ReconnectingStream life;
     private final CreditWindow credit;
@@ -36,11 +38,16 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
     private final Set<PartitionRef> joining = new HashSet<>();
     private boolean broken;
 
+    /// Whether the broker forwards the reads of partitions that others lead, instead of redirecting them.
+    private boolean relayed;
+
     /// @param broker supplies the broker for each new stream
     /// @param onArrival called for each stream event, on any thread; must not block
     ConsumeSession(ConsumerOptions options, Connections connections, Supplier<Address> broker, Runnable onArrival) {
         this.options = options;
         this.clientId = connections.config().clientId();
+        this.connections = connections;
+        this.relayed = connections.config().bootstrapOnly();
         this.onArrival = onArrival;
         this.life = new ReconnectingStream(connections, broker, this);
         this.credit = new CreditWindow(options.bufferRecords(), options.bufferBytes());
@@ -88,7 +95,21 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         troubles.forgetAll();
         var initial = Subscription.initial(options, readings.values(), credit.open(), clientId);
         readings.values().forEach(PartitionReading::requested);
-        return initial;
+        return relayed ? initial.toBuilder().setRouting(Routing.ROUTING_ANY).build() : initial;
+    }
+
+    boolean mayUse(Address address) {
+        return connections.mayUse(address);
+    }
+
+    /// Continues on a stream whose broker forwards the reads. Returns false if it does so already.
+    boolean relay() {
+        if (relayed) {
+            return false;
+        }
+        relayed = true;
+        life.leave();
+        return true;
     }
 
     @Override

@@ -175,6 +175,7 @@ final class StreamConsumer extends ReadingConsumer {
             session.reading(offer.getAssignment()).ifPresent(reading -> {
                 reading.located();
                 Address.tryParse(offer.getReplica().getAddress())
+                        .filter(session::mayUse)
                         .ifPresent(address -> preferred.put(reading.partition(), address));
             });
         } else if (message.hasEndOfPartition()) {
@@ -194,7 +195,11 @@ final class StreamConsumer extends ReadingConsumer {
             // The partition's position may be invalid, because the broker could not look it up.
             reading.troubled(System.nanoTime());
             reading.complained();
-            ledElsewhere.put(reading.partition(), elsewhere.get());
+            if (session.mayUse(elsewhere.get())) {
+                ledElsewhere.put(reading.partition(), elsewhere.get());
+            } else if (!session.relay()) {
+                session.tryAgain(reading, problem);
+            }
             return;
         }
         if (ReconnectingStream.isRetriable(problem, 1)) {

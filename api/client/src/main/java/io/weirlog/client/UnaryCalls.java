@@ -147,6 +147,12 @@ final class UnaryCalls {
     ///
     /// @throws WeirlogException if it does not answer
     <Q, R> R callAt(Address address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        if (!connections.mayUse(address)) {
+            throw WeirlogException.local(
+                    Status.Code.UNAVAILABLE,
+                    ErrorReason.ERROR_REASON_UNSPECIFIED,
+                    "this client does not use " + address);
+        }
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
         try {
             return callOnceAt(address, method, request, timeout);

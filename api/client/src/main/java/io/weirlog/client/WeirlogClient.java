@@ -198,6 +198,7 @@ public final class WeirlogClient implements AutoCloseable {
         private static final int MESSAGE_BYTES_MIN = 64 * 1024;
 
         private final Set<Address> bootstrap = new LinkedHashSet<>();
+        private boolean bootstrapOnly;
         private String clientId = "weirlog-java";
         private Duration requestTimeout = Duration.ofSeconds(30);
         private Duration metadataMaxAge = Duration.ofMinutes(1);
@@ -219,6 +220,13 @@ public final class WeirlogClient implements AutoCloseable {
         /// @throws IllegalArgumentException if an address is malformed
         public Builder bootstrap(Collection<String> addresses) {
             addresses.forEach(address -> bootstrap.add(Address.parse(address)));
+            return this;
+        }
+
+        /// Makes the client connect only to the bootstrap addresses, whose brokers then forward its requests. Use it
+        /// where the advertised addresses are unreachable or lead elsewhere, as outside Kubernetes.
+        public Builder bootstrapOnly(boolean only) {
+            this.bootstrapOnly = only;
             return this;
         }
 
@@ -284,6 +292,7 @@ public final class WeirlogClient implements AutoCloseable {
             }
             return new WeirlogClient(new ClientConfig(
                     List.copyOf(bootstrap),
+                    bootstrapOnly,
                     clientId,
                     requestTimeout,
                     metadataMaxAge,

@@ -90,6 +90,7 @@ class PasswordLoginTest {
         try (var broker = InMemoryBroker.start(logins);
                 var connections = new Connections(new ClientConfig(
                         List.of(Address.parse(broker.address())),
+                        false,
                         "test",
                         PATIENCE,
                         PATIENCE,

@@ -54,6 +54,7 @@ class ReconnectingStreamTest {
         try (var broker = InMemoryBroker.start();
                 var connections = new Connections(new ClientConfig(
                         List.of(Address.parse(broker.address())),
+                        false,
                         "test",
                         Duration.ofSeconds(20),
                         Duration.ofMinutes(1),

@@ -23,7 +23,12 @@ final class ClusterInfoCommand extends ClientCommand {
                     .describeNodes()
                     .forEach(node -> node.version().ifPresent(version -> versions.put(node.node(), version)));
             var cordoned = client.disks().cordonedBrokers();
-            print(() -> text(cluster, cordoned, versions), () -> json(cluster, cordoned, versions));
+            print(() -> text(cluster, cordoned, versions), () -> {
+                var json = json(cluster, cordoned, versions);
+                json.addProperty(
+                        "cluster_identity", client.admin().clusterIdentity().orElse(null));
+                return json;
+            });
         }
         return ExitCode.OK;
     }

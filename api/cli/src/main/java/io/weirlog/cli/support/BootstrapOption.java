@@ -27,6 +27,9 @@ public final class BootstrapOption {
             })
     private String addresses = "";
 
+    @Option(names = "--bootstrap-only", description = "Connect only to these brokers, which forward the requests.")
+    private boolean bootstrapOnly;
+
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
@@ -66,7 +69,7 @@ public final class BootstrapOption {
     }
 
     private WeirlogClient.Builder builder() {
-        var builder = WeirlogClient.builder().clientId("weirlog-cli");
+        var builder = WeirlogClient.builder().clientId("weirlog-cli").bootstrapOnly(bootstrapOnly);
         try {
             builder.bootstrap(split(addresses));
         } catch (IllegalArgumentException malformed) {

@@ -12,6 +12,7 @@ import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.ConnectionQuotaInterceptor;
 import io.weirlog.server.grpc.GrpcListener;
+import io.weirlog.server.grpc.IdentityInterceptor;
 import io.weirlog.server.grpc.MonitoringInterceptor;
 import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.grpc.QuotaInterceptor;
@@ -129,6 +130,7 @@ final class ClientPorts implements AutoCloseable {
                 InboundRequestLimiter.admitting(),
                 new ConnectionQuotaInterceptor(limits.users(), chargedElsewhere),
                 access.interceptor(dependencies.executor()),
+                new IdentityInterceptor(() -> offer.topics().image().clusterIdentity()),
                 new UserMetricsInterceptor(monitor.users(), chargedElsewhere),
                 new MonitoringInterceptor(monitor, config.limits()),
                 connections);

@@ -145,6 +145,7 @@ public final class ClusterApi {
             MetadataImage image, DescribeClusterRequest request, CallRights rights, Map<BrokerId, NodeReport> nodes) {
         var answer = DescribeClusterResponse.newBuilder()
                 .setClusterId(facts.clusterId())
+                .setClusterIdentity(image.clusterIdentity())
                 .setNodeId(facts.nodeId().value())
                 .setVersion(facts.version())
                 .setMetadataIndex(image.index())

@@ -1,0 +1,48 @@
+package io.weirlog.server.grpc;
+
+import io.grpc.ForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.wire.Problems;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/// Names the cluster's identity in each response, and refuses the calls that name another one. It runs before the
+/// login, because a client of another cluster would otherwise learn only that its credentials are wrong.
+///
+/// @param identity supplies empty text below feature level 4
+public record IdentityInterceptor(Supplier<String> identity) implements ServerInterceptor {
+    private static final Metadata.Key<String> HEADER =
+            Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        var own = identity.get();
+        var wanted = headers.get(HEADER);
+        if (wanted != null && !wanted.equals(own)) {
+            var refusal = Problems.toStatus(Problems.problem(
+                    Status.Code.FAILED_PRECONDITION,
+                    ErrorReason.ERROR_REASON_CLUSTER_MISMATCH,
+                    "this cluster has another identity: check the address"));
+            call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
+            return new ServerCall.Listener<>() {};
+        }
+        if (own.isEmpty()) {
+            return next.startCall(call, headers);
+        }
+        return next.startCall(
+                new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void sendHeaders(Metadata answer) {
+                        answer.put(HEADER, own);
+                        super.sendHeaders(answer);
+                    }
+                },
+                headers);
+    }
+}
