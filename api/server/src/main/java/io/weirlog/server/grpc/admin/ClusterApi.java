@@ -22,6 +22,7 @@ import io.weirlog.server.controller.Controllers;
 import io.weirlog.server.explain.ArchiveCauses;
 import io.weirlog.server.explain.CutRecords;
 import io.weirlog.server.explain.HealCauses;
+import io.weirlog.server.explain.LayoutNotices;
 import io.weirlog.server.explain.LeaderlessPartitions;
 import io.weirlog.server.explain.ProductionChecks;
 import io.weirlog.server.explain.QuotaCauses;
@@ -208,6 +209,9 @@ public final class ClusterApi {
                 .thenCombine(
                         notices.get(),
                         (snapshot, known) -> health(snapshot, known)
+                                .addAllNotices(LayoutNotices.of(
+                                        snapshot.image(),
+                                        topic -> rights.seesTopic(topic) && rights.seesTopicConfigs(topic)))
                                 .addAllProductionChecks(
                                         request.getProduction() ? productionChecks(snapshot, rights) : List.of())
                                 .build());
