@@ -106,6 +106,8 @@ public enum Feature {
     /// Queues store more state, which older coordinators would drop or fail to load.
     QUEUE_CONTROLS(4, "Queues can be paused, retry failed jobs for hours, and account for every job."),
 
+    /// Fenced and draining brokers get replicas of new partitions if too few others are in service.
+    REPLICAS_ON_ABSENT_BROKERS(4, "A topic that is created while a broker restarts gets all its replicas."),
     /// A manifest of the archive may have gaps, which older versions cannot read.
     ARCHIVE_GAPS(4, "Archived records that the store has lost can be given up, without deleting the earlier ones."),
     /// The metadata keep the ids of the topics that were deleted last (M3).

@@ -3,17 +3,22 @@ package io.weirlog.metadata.core;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.metadata.command.RejectReason;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 
 /// A range of partitions to create. Explicit replica assignments are validated; otherwise replicas are placed here.
 ///
 /// @param first the number of the first new partition
 /// @param replicas each partition's replicas, preferred leader first; empty to have them placed
-record NewPartitions(int first, int count, int replicationFactor, List<List<BrokerId>> replicas) {
+/// @param configs the topic's configs, which may be invalid if it is new
+record NewPartitions(
+        int first, int count, int replicationFactor, List<List<BrokerId>> replicas, Map<String, String> configs) {
 
     void check(MetadataState state, CommandProblems problems) {
         if (count < 1 || count > MetadataLimits.PARTITIONS_PER_TOPIC_MAX - first) {
@@ -47,7 +52,7 @@ record NewPartitions(int first, int count, int replicationFactor, List<List<Brok
     private void checkRoom(MetadataState state, CommandProblems problems) {
         long live =
                 state.brokers().keySet().stream().filter(state::acceptsReplicas).count();
-        if (replicationFactor > live) {
+        if (replicationFactor > live + absentBrokers(state).size()) {
             problems.addPassing(
                     RejectReason.INVALID_REPLICATION_FACTOR,
                     "replication factor %s needs as many live brokers, there %s %s%s",
@@ -56,6 +61,29 @@ record NewPartitions(int first, int count, int replicationFactor, List<List<Brok
                     live,
                     CordonRules.hint(state));
         }
+    }
+
+    /// Returns the fenced or draining brokers that complete the replicas, from other racks first. There are none unless
+    /// the brokers in service reach `min.insync.replicas`, so a new partition always takes writes.
+    private List<BrokerImage> absentBrokers(MetadataState state) {
+        var present = state.brokers().values().stream()
+                .filter(broker -> state.acceptsReplicas(broker.id()))
+                .toList();
+        if (present.size() >= replicationFactor || !state.has(Feature.REPLICAS_ON_ABSENT_BROKERS)) {
+            return List.of();
+        }
+        var invalid = new CommandProblems();
+        ConfigRules.check(state, first == 0 ? configs : Map.of(), replicationFactor, invalid);
+        if (invalid.isEmpty()
+                && present.size() < TopicConfigs.effective(configs).intValue(TopicConfigs.MIN_INSYNC_REPLICAS)) {
+            return List.of();
+        }
+        var racks = present.stream().map(BrokerImage::rack).toList();
+        return state.brokers().values().stream()
+                .filter(broker -> !broker.isCordoned() && !state.isServing(broker.id()))
+                .sorted(Comparator.comparing(broker -> racks.contains(broker.rack())))
+                .limit((long) replicationFactor - present.size())
+                .toList();
     }
 
     private void checkReplicas(MetadataState state, CommandProblems problems) {
@@ -114,11 +142,11 @@ record NewPartitions(int first, int count, int replicationFactor, List<List<Brok
         return new PartitionImage(partition, replicas, live, LeaderChooser.choose(state, live), epoch, 0);
     }
 
-    private static List<ReplicaPlacement.Candidate> candidates(
-            MetadataState state, Collection<PartitionImage> siblings) {
+    private List<ReplicaPlacement.Candidate> candidates(MetadataState state, Collection<PartitionImage> siblings) {
         var here = BrokerLoads.EMPTY.plus(siblings);
+        var absent = absentBrokers(state);
         return state.brokers().values().stream()
-                .filter(broker -> state.acceptsReplicas(broker.id()))
+                .filter(broker -> state.acceptsReplicas(broker.id()) || absent.contains(broker))
                 .map(broker -> new ReplicaPlacement.Candidate(
                         broker.id(), broker.rack(), here.of(broker.id()), state.load(broker.id())))
                 .toList();

@@ -38,7 +38,8 @@ final class TopicRules {
 
     static Decision create(MetadataState state, NewTopic topic) {
         var problems = new CommandProblems();
-        var partitions = new NewPartitions(0, topic.partitions(), topic.replicationFactor(), topic.replicas());
+        var partitions =
+                new NewPartitions(0, topic.partitions(), topic.replicationFactor(), topic.replicas(), topic.configs());
         checkName(state, topic, problems);
         HistoryRules.checkNewTopic(state, topic.name(), problems);
         partitions.check(state, problems);
@@ -77,8 +78,8 @@ final class TopicRules {
                     "topic \"%s\" has %s partitions: it can have more, not %s"
                             .formatted(topic.name(), before, command.partitions()));
         }
-        var added =
-                new NewPartitions(before, command.partitions() - before, topic.replicationFactor(), command.replicas());
+        var added = new NewPartitions(
+                before, command.partitions() - before, topic.replicationFactor(), command.replicas(), topic.configs());
         var problems = new CommandProblems();
         added.check(state, problems);
         CapacityRules.checkPartitions(state, topic.name(), added.count(), problems);

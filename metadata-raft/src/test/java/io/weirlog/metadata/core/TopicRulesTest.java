@@ -138,6 +138,33 @@ class TopicRulesTest {
                 cluster.rejection(grow(2)).reason());
     }
 
+    @Test
+    void absentBrokersCompleteTheReplicasOfAWritableTopic() {
+        cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
+        List.of(1, 2, 3).forEach(cluster::register);
+        cluster.fence(1);
+        cluster.accepted(replicated("t", 3, "2"));
+        cluster.assertPartition("leader 2, epoch 0, change 0, in sync [2, 3], eligible []");
+        cluster.accepted(grow(2));
+        assertEquals(List.of(3, 3), replicas().stream().map(List::size).toList());
+        assertEquals(
+                RejectReason.INVALID_CONFIG,
+                cluster.rejection(replicated("u", 3, "x")).reason());
+
+        cluster.drain(2);
+        cluster.accepted(replicated("u", 3, "1"));
+        for (var refused : List.of(grow(3), replicated("v", 3, "2"), replicated("v", 4, "1"))) {
+            assertEquals(
+                    RejectReason.INVALID_REPLICATION_FACTOR,
+                    cluster.rejection(refused).reason());
+        }
+    }
+
+    private MetadataCommand replicated(String name, int factor, String minInSync) {
+        return new MetadataCommand.CreateTopic(
+                Commands.request(), name, id(), 1, factor, Map.of("min.insync.replicas", minInSync));
+    }
+
     private static MetadataCommand grow(int partitions) {
         return grow(partitions, List.of());
     }

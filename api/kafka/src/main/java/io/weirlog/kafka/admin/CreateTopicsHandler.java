@@ -83,10 +83,9 @@ public final class CreateTopicsHandler extends BrokerHandler<CreateTopicsRequest
 
     private CreatableTopicResult create(AdminCalls calls, CreatableTopic topic, boolean validateOnly) {
         var replicas = replicas(topic);
-        var live = (int) cluster.liveBrokers().count();
         var partitions = replicas.isEmpty() ? broker.config().newTopics().partitions() : replicas.size();
         var factor = replicas.isEmpty()
-                ? broker.config().newTopics().replicationFactor(live)
+                ? broker.config().newTopics().replicationFactor(broker.topics().image())
                 : replicas.getFirst().getBrokerIdsCount();
         var wanted = new HashMap<String, @Nullable String>();
         topic.configs().forEach(config -> wanted.put(config.name(), config.value()));

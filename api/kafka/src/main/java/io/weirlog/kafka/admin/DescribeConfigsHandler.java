@@ -114,7 +114,7 @@ public final class DescribeConfigsHandler
     private List<DescribeConfigsResourceResult> ofBroker(String name) {
         checkIsThis(name);
         var configs = KafkaBrokerConfigs.describe(
-                broker.liveConfig().refresh(), (int) cluster.liveBrokers().count());
+                broker.liveConfig().refresh(), broker.topics().image());
         return Stream.concat(configs.stream(), Stream.of(new CordonedLogDirs(broker, topics).describe()))
                 .sorted(Comparator.comparing(DescribeConfigsResourceResult::name))
                 .toList();

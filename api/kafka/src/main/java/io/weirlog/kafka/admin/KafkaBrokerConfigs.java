@@ -7,6 +7,7 @@ import static org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigTyp
 import static org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType.STRING;
 
 import io.weirlog.kafka.network.RequestSizes;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.SettingImage;
 import io.weirlog.server.config.AuthMode;
@@ -44,12 +45,12 @@ final class KafkaBrokerConfigs {
 
     /// Returns the configs in the order of their names.
     ///
-    /// @param liveBrokers the default replication factor may depend on their number
-    static List<DescribeConfigsResourceResult> describe(ConfigLayers layers, int liveBrokers) {
+    /// @param image the default replication factor may depend on its brokers
+    static List<DescribeConfigsResourceResult> describe(ConfigLayers layers, MetadataImage image) {
         var configs = new KafkaBrokerConfigs(layers);
         configs.addNodeKeys();
         configs.addTopicDefaults();
-        configs.addKafkaNames(liveBrokers);
+        configs.addKafkaNames(image);
         KafkaConfigNames.throttles().forEach(configs::addThrottle);
         return List.copyOf(configs.described.values());
     }
@@ -57,7 +58,8 @@ final class KafkaBrokerConfigs {
     /// Returns the values that are set for the whole cluster.
     static List<DescribeConfigsResourceResult> describeCluster(NodeConfig started, List<SettingImage> stored) {
         var ofCluster = stored.stream().filter(one -> one.node().isEmpty()).toList();
-        return describe(ConfigLayers.ofNode(started, ofCluster, System.currentTimeMillis()), 1).stream()
+        return describe(ConfigLayers.ofNode(started, ofCluster, System.currentTimeMillis()), MetadataImage.EMPTY)
+                .stream()
                 .filter(one -> one.configSource() == ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())
                 .map(one -> one.setSynonyms(List.of(one.synonyms().getFirst())))
                 .toList();
@@ -120,7 +122,7 @@ final class KafkaBrokerConfigs {
     }
 
     /// Tools parse these values, so they have Kafka's types and no units.
-    private void addKafkaNames(int liveBrokers) {
+    private void addKafkaNames(MetadataImage image) {
         var logs = config.logs();
         var limits = config.limits();
         var directories = logs.directories().stream().map(Path::toString).collect(Collectors.joining(","));
@@ -140,7 +142,7 @@ final class KafkaBrokerConfigs {
         add("socket.request.max.bytes", INT, RequestSizes.of(limits).produceBytesMax(), ConfigKeys.MAX_REQUEST_BYTES);
         add("delete.topic.enable", BOOLEAN, "true", "", "Topics can always be deleted.");
         add("log.cleaner.enable", BOOLEAN, "true", "", "Compacted topics are always cleaned.");
-        add(ConfigKeys.DEFAULT_REPLICATION_FACTOR, INT, config.newTopics().replicationFactor(liveBrokers));
+        add(ConfigKeys.DEFAULT_REPLICATION_FACTOR, INT, config.newTopics().replicationFactor(image));
         add(ConfigKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE, LONG, logs.cleaner().dedupeBufferBytes());
         add(
                 ConfigKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.NodeConfig;
 import java.nio.file.Path;
@@ -55,11 +56,11 @@ class KafkaTopicConfigsTest {
 
     @Test
     void aBrokerHasTheDefaultsOfTopicsUnderKafkasNames() {
-        var described =
-                KafkaBrokerConfigs.describe(new LiveConfig(NodeConfig.embedded(Path.of("unused"))).refresh(), 1)
-                        .stream()
-                        .map(DescribeConfigsResourceResult::name)
-                        .toList();
+        var described = KafkaBrokerConfigs.describe(
+                        new LiveConfig(NodeConfig.embedded(Path.of("unused"))).refresh(), MetadataImage.EMPTY)
+                .stream()
+                .map(DescribeConfigsResourceResult::name)
+                .toList();
         for (var name : LogConfig.nonInternalConfigNames()) {
             var ofBroker = ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.get(name);
             assertEquals(ofBroker != null, KafkaTopicConfigs.hasBrokerDefault(name), name);

@@ -648,7 +648,7 @@ public final class ConfigKeys {
             "default.replication.factor",
             ConfigTypes.integer(1, MetadataLimits.REPLICAS_PER_PARTITION_MAX),
             "The number of replicas of a new topic's partitions, unless the request names another. Without it, 3, or"
-                    + " the number of live brokers if that is lower."));
+                    + " the number of brokers if that is lower."));
 
     /// All keys in the order of their declaration, in which they are shown. Must follow the last key.
     public static final List<ConfigKey<?>> ALL = List.copyOf(DECLARED);

@@ -3,6 +3,7 @@ package io.weirlog.server.config;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.log.CleanerConfig;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.controller.LeaderBalancer;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.TopicConfigs;
@@ -56,7 +57,7 @@ public record NodeConfig(
 
     /// Defaults for the values that a request to create a topic omits.
     ///
-    /// @param replicationFactor absent: 3, or as many as there are live brokers
+    /// @param replicationFactor absent: 3, or as many as there are brokers
     /// @param configs explicit topic configs by name
     public record NewTopics(int partitions, OptionalInt replicationFactor, Map<String, String> configs) {
         private static final int REPLICATION_FACTOR_MAX = 3;
@@ -65,9 +66,18 @@ public record NodeConfig(
             configs = Collections.unmodifiableMap(new TreeMap<>(configs));
         }
 
-        /// Returns the configured replication factor, or else the number of live brokers, from 1 to 3.
-        public int replicationFactor(int liveBrokers) {
-            return replicationFactor.orElseGet(() -> Math.clamp(liveBrokers, 1, REPLICATION_FACTOR_MAX));
+        /// Returns the configured replication factor, or else the number of brokers, from 1 to 3. A fenced broker
+        /// counts if it can get replicas, so that a restart does not lower the factor.
+        public int replicationFactor(MetadataImage image) {
+            boolean countsAbsent = Feature.REPLICAS_ON_ABSENT_BROKERS.isIn(image.featureLevel());
+            long brokers = image.brokers().stream()
+                    .filter(broker -> !broker.fenced() || (countsAbsent && !broker.isCordoned()))
+                    .count();
+            return replicationFactor(brokers);
+        }
+
+        int replicationFactor(long brokers) {
+            return replicationFactor.orElse(Math.clamp(brokers, 1, REPLICATION_FACTOR_MAX));
         }
 
         /// Returns the default configs for a topic with that many replicas. `min.insync.replicas` is capped at the

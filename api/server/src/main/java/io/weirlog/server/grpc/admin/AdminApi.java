@@ -197,12 +197,9 @@ public final class AdminApi {
 
     private MetadataCommand.CreateTopic createCommand(
             RequestId requestId, CreateTopicRequest request, RequestedConfigs configs) {
-        var live = (int) topics.image().brokers().stream()
-                .filter(broker -> !broker.fenced())
-                .count();
         var replicas = TopicChanges.replicas(request.getReplicasList());
         int usualFactor = replicas.isEmpty()
-                ? newTopics.get().replicationFactor(live)
+                ? newTopics.get().replicationFactor(topics.image())
                 : replicas.getFirst().size();
         int factor = request.hasReplicationFactor() ? request.getReplicationFactor() : usualFactor;
         int partitions = replicas.isEmpty() ? newTopics.get().partitions() : replicas.size();
