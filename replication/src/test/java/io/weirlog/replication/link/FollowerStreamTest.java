@@ -34,8 +34,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FollowerStreamTest {
     private static final TopicPartition PARTITION = new TopicPartition(new TopicId(new UUID(1, 2)), 0);
@@ -311,6 +314,36 @@ class FollowerStreamTest {
             stream.answer(PARTITION, moved);
             stream.hurry();
             assertEquals(new ToFollower.Say(PARTITION, moved), sent.getLast());
+        }
+    }
+
+    /// The leader has two streams, so each may take a sixteenth of its heap.
+    @ParameterizedTest
+    @CsvSource({"1024, 32, 32", "256, 32, 16", "1024, 0, 4"})
+    void theWindowGrowsAsFarAsBothBrokersAllow(long heapKib, long followerKib, int batches, @TempDir Path folder)
+            throws Exception {
+        var nanos = new AtomicLong();
+        try (var log = open(folder);
+                var streams = new FollowerStreams(
+                        new OnlyLog(log, copies, slices),
+                        new ReplicationStream.Limits(4 << 10, 1 << 10, false),
+                        new FollowerStream.Threads(
+                                Runnable::run, Runnable::run, _ -> Runnable::run, DelayedTasks.AT_ONCE),
+                        new WindowMemory(heapKib << 10),
+                        nanos::get)) {
+            for (var i = 0; i < 150; i++) {
+                append(log, 950);
+            }
+            streams.accept(new BrokerId(2), outbound);
+            var stream = streams.accept(new BrokerId(3), outbound);
+            stream.startSending(PARTITION, SESSION, new Offset(1), new Offset(1), IN_SYNC);
+            stream.offer(PARTITION, log.logEndOffset(), Optional.empty());
+            for (var roundTrip = 0; roundTrip < 4; roundTrip++) {
+                nanos.addAndGet(200_000_000);
+                stream.received(new ToLeader.Credit(closeSent(), followerKib << 10));
+            }
+            assertEquals(batches, sent.size());
+            closeSent();
         }
     }
 }
