@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.TimeUnit;
 
 /// The memory of an index, which grows with its entries. Mapping the maximum size at once is costly even while it is
 /// empty: the kernel backs the first store with pages of up to 2 MiB.
@@ -10,10 +11,12 @@ import java.lang.foreign.MemorySegment;
 final class IndexMemory {
     private static final long FIRST_BYTES = 4096;
     private static final int GROWTH = 4;
+    private static final long TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long bytesMax;
     private final Mapping mapping;
     private volatile MemorySegment memory;
+    private volatile long cachedUntilNanos = System.nanoTime();
 
     /// Maps the first `sizeBytes` of the index. Newly added bytes are zero.
     @FunctionalInterface
@@ -35,6 +38,20 @@ final class IndexMemory {
 
     MemorySegment get() {
         return memory;
+    }
+
+    /// Returns whether the first bytes can be read without a page fault that waits for the disk. The answer may be a
+    /// second old.
+    boolean isCached(long bytes) {
+        var current = memory;
+        if (!current.isMapped() || System.nanoTime() - cachedUntilNanos < 0) {
+            return true;
+        }
+        boolean cached = current.asSlice(0, bytes).isLoaded();
+        if (cached) {
+            cachedUntilNanos = System.nanoTime() + TRUSTED_NANOS;
+        }
+        return cached;
     }
 
     /// Returns the memory, grown if necessary to hold `end` bytes.

@@ -135,6 +135,11 @@ public final class LogSlice implements AutoCloseable {
         return file == null ? 0 : file.transferTo((long) position + from, count, target);
     }
 
+    /// Returns whether the bytes can be read or sent without waiting for the disk.
+    public boolean isCached() {
+        return file == null || file.isCached(position, length);
+    }
+
     /// Brings the bytes into the page cache without copying them, so that [#transferTo] need not wait for the disk.
     public void load() throws IOException {
         if (file != null) {

@@ -40,6 +40,10 @@ final class OffsetIndex {
         }
     }
 
+    boolean isCached() {
+        return memory.isCached((long) entries * ENTRY_BYTES);
+    }
+
     int entries() {
         return entries;
     }

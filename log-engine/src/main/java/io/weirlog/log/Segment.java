@@ -288,6 +288,12 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         return open;
     }
 
+    /// As [#indexes], for any reader's thread. The caller must not hold the segment's lock.
+    SegmentIndexes indexesForLookup() throws IOException {
+        var open = indexes;
+        return open != null ? open : context.storage().readIndexes(file, this::indexes);
+    }
+
     /// Unmaps a completed segment's indexes once no reader uses them. The next lookup maps the files again.
     @Override
     public synchronized void unmapIndexes() {

@@ -99,6 +99,10 @@ final class SegmentFile implements Closeable {
         }
     }
 
+    boolean isCached(long position, long count) {
+        return file.isCached(position, count);
+    }
+
     /// Brings bytes into the page cache. An ordinary read finds and reports the cause of a failure.
     void load(long position, long count) throws IOException {
         if (!file.tryLoad(position, count)) {

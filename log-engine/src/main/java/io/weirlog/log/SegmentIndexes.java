@@ -1,5 +1,6 @@
 package io.weirlog.log;
 
+import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.DiskFull;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
@@ -170,6 +171,32 @@ final class SegmentIndexes implements AutoCloseable {
 
     TimeIndex times() {
         return times;
+    }
+
+    /// Brings the offset index into the page cache, unless this thread may wait in a page fault.
+    void loadOffsets() throws IOException {
+        if (!CachedReads.mayBlock() && !offsets.isCached()) {
+            load(LogFileNames.OFFSET_INDEX);
+        }
+    }
+
+    /// As [#loadOffsets], for the time index.
+    void loadTimes() throws IOException {
+        if (!CachedReads.mayBlock() && !times.isCached()) {
+            load(LogFileNames.TIME_INDEX);
+        }
+    }
+
+    /// Reads the file and not its mapping, because the JVM may report an unreadable page only some calls later.
+    private void load(String suffix) throws IOException {
+        var path = context.segmentFile(baseOffset, suffix);
+        var _ = context.storage().readIndexes(path, () -> {
+            try (var file = context.storage().openForRead(path)) {
+                return file.tryLoad(0, file.sizeBytes());
+            } catch (IOException e) {
+                return false; // The segment may have left the log. The lookup finds any damage.
+            }
+        });
     }
 
     /// Returns the active segment's largest timestamp, indexed or not; −1 if there is none. Owner thread only.

@@ -31,7 +31,7 @@ final class SegmentLookup {
     /// @param end where the view's last batch of this segment ends
     /// @param endOffset one past the view's last offset in this segment
     SegmentLookup(Segment segment, int end, long endOffset) {
-        this(segment, segment::indexes, end, endOffset, endOffset);
+        this(segment, segment::indexesForLookup, end, endOffset, endOffset);
     }
 
     private SegmentLookup(Segment segment, Indexes source, int end, long endOffset, long searchedEndOffset) {
@@ -84,6 +84,7 @@ final class SegmentLookup {
 
     private HeaderCursor search(int start, Search search) throws IOException {
         var indexes = source.get();
+        indexes.loadOffsets();
         try {
             return search.in(indexes);
         } catch (InternalError e) {
@@ -136,10 +137,17 @@ final class SegmentLookup {
         var lastOffset = indexes.offsets().lastOffset(count - 1);
         if (position >= 0 && position <= positionMax && position < end && lastOffset <= offsetMax) {
             var headers = walkAt(position);
-            if (headers.nextEndsWith(lastOffset)) {
+            var matches = false;
+            try {
+                matches = headers.nextEndsWith(lastOffset);
+            } finally {
+                if (!matches) {
+                    headers.close();
+                }
+            }
+            if (matches) {
                 return headers;
             }
-            headers.close();
         }
         segment.rejectIndexes(indexes);
         return walk();
@@ -151,6 +159,7 @@ final class SegmentLookup {
     }
 
     private HeaderCursor walkFromTime(SegmentIndexes indexes, long timestampMillis) throws IOException {
+        indexes.loadTimes();
         var times = indexes.times();
         var count = times.countUpTo(timestampMillis);
         // The owner may have added entries since the view was taken.
@@ -182,6 +191,7 @@ final class SegmentLookup {
 
     OptionalLong findLatestTimestampMillis() throws IOException {
         var indexes = source.get();
+        indexes.loadTimes();
         try {
             var times = indexes.times();
             if (endsWithLatest(times)) {

@@ -42,6 +42,10 @@ final class TimeIndex {
         }
     }
 
+    boolean isCached() {
+        return memory.isCached((long) entries * ENTRY_BYTES);
+    }
+
     int entries() {
         return entries;
     }

@@ -28,6 +28,7 @@ import io.weirlog.replication.core.PartitionMetadata;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskSpace;
+import io.weirlog.replication.directory.ReadPools;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.link.ReplicaTransport;
 import io.weirlog.replication.partition.IsrController;
@@ -87,7 +88,7 @@ public final class LedPartition implements AutoCloseable {
                 new MetadataEvent.TopicCreated(new TopicImage(TOPIC, ID.topicId(), List.of(image), Map.of()))));
         partitions = new ReplicaManager(
                 SELF,
-                new FileStorage(),
+                resources.opened(new ReadPools(new FileStorage(), List.of(folder))),
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         AbsentDirectories.NONE,

@@ -49,7 +49,8 @@ public final class FileStorage implements Storage {
 
     @Override
     public ReadableFile openForRead(Path file) throws IOException {
-        return new ChannelReader(file, ReopenedChannel.open(reopened, file, READ));
+        var channel = ReopenedChannel.open(reopened, file, READ);
+        return new ChannelReader(file, channel, new CachedPages(channel));
     }
 
     @Override
@@ -145,7 +146,12 @@ public final class FileStorage implements Storage {
         }
     }
 
-    private record ChannelReader(Path file, ReopenedChannel channel) implements ReadableFile {
+    private record ChannelReader(Path file, ReopenedChannel channel, CachedPages cached) implements ReadableFile {
+        @Override
+        public boolean isCached(long position, long count) {
+            return cached.contain(position, position + count);
+        }
+
         @Override
         public long sizeBytes() throws IOException {
             return channel.with(FileChannel::size);
@@ -169,7 +175,9 @@ public final class FileStorage implements Storage {
         @Override
         public boolean tryLoad(long position, long count) {
             try (var discard = FileChannel.open(NULL_DEVICE, WRITE)) {
-                return transferTo(position, count, discard) == count;
+                long loaded = transferTo(position, count, discard);
+                cached.loaded(position, position + loaded);
+                return loaded == count;
             } catch (IOException e) {
                 return false;
             }

@@ -92,6 +92,12 @@ public interface Storage {
 
     void syncDirectory(Path directory) throws IOException;
 
+    /// Opens or loads the indexes of a segment, on a thread that may wait for the file's disk. The caller must hold no
+    /// lock that the call takes.
+    default <T> T readIndexes(Path file, IoCall<T> call) throws IOException {
+        return call.run();
+    }
+
     /// Returns the registry that limits this storage's mapped indexes.
     default MappedIndexes mappedIndexes() {
         return MappedIndexes.OF_PROCESS;
@@ -143,6 +149,11 @@ public interface Storage {
             var chunk = ByteBuffer.allocateDirect((int) Math.min(count, TRANSFER_BYTES_MAX));
             read(position, chunk);
             return target.write(chunk.flip());
+        }
+
+        /// Returns whether these bytes can be read without waiting for the disk. The answer may be a second old.
+        default boolean isCached(long position, long count) {
+            return true;
         }
 
         /// Brings bytes into the page cache without copying them.

@@ -5,8 +5,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// The process has run out of file descriptors (EMFILE, ENFILE) or memory mappings. This is not a disk failure: the
-/// data are unchanged, and the same call may succeed once other files are closed.
+/// The process has run out of file descriptors (EMFILE, ENFILE) or memory mappings, or a read has waited too long for
+/// its turn. This is not a disk failure: the data are unchanged, and the same call may succeed later.
 public final class SystemLimitException extends IOException {
     private static final long serialVersionUID = 1;
 

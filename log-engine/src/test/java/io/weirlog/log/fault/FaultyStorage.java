@@ -1,5 +1,6 @@
 package io.weirlog.log.fault;
 
+import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.MappedIndexes;
 import io.weirlog.log.storage.Storage;
 import java.io.EOFException;
@@ -264,8 +265,12 @@ public final class FaultyStorage implements Storage {
             }
         }
 
+        /// A third of all positions count as uncached, so that simulated consumers take both paths.
         @Override
         public void read(long position, ByteBuffer target) throws IOException {
+            if (position % 3 == 1) {
+                CachedReads.beforeWait();
+            }
             synchronized (FaultyStorage.this) {
                 faults.before(Operation.READ);
                 if (position + target.remaining() > file.sizeBytes()) {

@@ -1,5 +1,6 @@
 package io.weirlog.replication.directory;
 
+import io.weirlog.log.storage.IoCall;
 import io.weirlog.log.storage.MappedIndexes;
 import io.weirlog.log.storage.Storage;
 import java.io.IOException;
@@ -19,6 +20,11 @@ public abstract class ForwardingStorage implements Storage {
 
     public final Storage storage() {
         return storage;
+    }
+
+    @Override
+    public <T> T readIndexes(Path file, IoCall<T> call) throws IOException {
+        return storage.readIndexes(file, call);
     }
 
     @Override

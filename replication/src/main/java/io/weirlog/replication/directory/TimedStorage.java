@@ -118,6 +118,11 @@ public final class TimedStorage extends ForwardingStorage {
 
     private record TimedReader(DiskWatch watch, ReadableFile file) implements ReadableFile {
         @Override
+        public boolean isCached(long position, long count) {
+            return file.isCached(position, count);
+        }
+
+        @Override
         public void read(long position, ByteBuffer target) throws IOException {
             try (var _ = watch.begin(allowanceMillis(target.remaining()))) {
                 file.read(position, target);

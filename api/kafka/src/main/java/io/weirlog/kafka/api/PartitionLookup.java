@@ -41,12 +41,6 @@ public final class PartitionLookup {
         return partitions.view(id).orElseGet(PartitionView.Closed::new);
     }
 
-    /// Whether the offset lies before the segment that is being written.
-    public boolean isInOlderSegment(TopicPartition id, long offset) {
-        return view(id) instanceof PartitionView.Open open
-                && offset < open.log().activeSegmentStart().value();
-    }
-
     /// Returns the error if a client and this broker know different leader epochs of the partition (KIP-320).
     ///
     /// @param clientEpoch negative if the client does not say

@@ -13,7 +13,6 @@ import io.weirlog.server.partition.PreferredReplicas;
 import io.weirlog.server.request.ReadTurns;
 import io.weirlog.server.request.Throttle;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -138,7 +137,7 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         var fetcher = new PartitionFetcher(sources, request, context.version());
         var pending =
                 new PendingFetch(dependencies, request, context, fetcher, (int) Math.min(bytesMax, turns.bytesMax()));
-        var fetched = dependencies.oneDisk() && reachesBack(request) ? beginElsewhere(pending) : pending.begin();
+        var fetched = pending.begin();
         return turns.isLimited() ? fetched.thenCompose(reply -> atTurn(reply, request, context, turns)) : fetched;
     }
 
@@ -161,28 +160,6 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
                 .handle((_, late) -> late == null)
                 .thenCompose(granted ->
                         granted ? fetch(request.duplicate().setMaxWaitMs(0), context, turns) : Reply.now(answer));
-    }
-
-    /// Returns whether the fetch reads an older segment, whose index may have to be opened or rebuilt from its records.
-    private boolean reachesBack(FetchRequestData request) {
-        for (var topic : request.topics()) {
-            var named = sources.partitions().topic(topic.topicId(), topic.topic());
-            for (var wanted : topic.partitions()) {
-                var id = named.partition(wanted.partition());
-                if (id.isPresent() && sources.partitions().isInOlderSegment(id.get(), wanted.fetchOffset())) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private CompletableFuture<Reply> beginElsewhere(PendingFetch pending) {
-        return CompletableFuture.completedFuture(pending)
-                .thenComposeAsync(PendingFetch::begin, dependencies.executor())
-                .exceptionallyCompose(failure -> failure.getCause() instanceof RejectedExecutionException
-                        ? CompletableFuture.<Reply>completedFuture(new Reply.Disconnect("the node stops"))
-                        : CompletableFuture.<Reply>failedFuture(failure));
     }
 
     /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that

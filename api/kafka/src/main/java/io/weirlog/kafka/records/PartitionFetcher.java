@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -124,11 +125,16 @@ final class PartitionFetcher {
                 bytesMax,
                 isolation,
                 !request.rackId().isEmpty());
-        return sources.reads().read(read).thenApply(outcome -> switch (outcome) {
+        Function<PartitionReadResult, FetchedPartition> translation = outcome -> switch (outcome) {
             case PartitionReadResult.Data data ->
                 data(id, wanted, data, room, room.isUnused() || data.slice().length() <= bytesMax);
             case PartitionReadResult.Refused(var refusal) -> refused(id, wanted, refusal);
-        });
+        };
+        var reading = sources.reads().read(bytesMax > 0 || room.isUnused() ? read : read.withoutLoading());
+        // A future would keep the ColdReadException of a copy from the caller.
+        return reading.isDone()
+                ? CompletableFuture.completedFuture(translation.apply(reading.join()))
+                : reading.thenApply(translation);
     }
 
     /// Returns a follower in the client's rack; empty for an out-of-range offset, which a follower would redirect back.

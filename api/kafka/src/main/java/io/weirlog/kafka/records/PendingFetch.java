@@ -3,6 +3,8 @@ package io.weirlog.kafka.records;
 import io.weirlog.common.Futures;
 import io.weirlog.kafka.api.Reply;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.log.storage.CachedReads;
+import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.partition.DelayedFetch;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -55,8 +58,24 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
         return reply;
     }
 
+    /// Only a virtual thread may wait for the disk. Others hand the fetch over at the first byte that is not cached.
     @Override
     protected CompletableFuture<List<FetchedPartition>> read() {
+        if (Thread.currentThread().isVirtual()) {
+            return readAll();
+        }
+        try {
+            return CachedReads.only(this::readAll);
+        } catch (ColdReadException e) {
+            return readElsewhere();
+        }
+    }
+
+    private CompletableFuture<List<FetchedPartition>> readElsewhere() {
+        return CompletableFuture.completedFuture(this).thenComposeAsync(PendingFetch::readAll, dependencies.executor());
+    }
+
+    private CompletableFuture<List<FetchedPartition>> readAll() {
         List<CompletableFuture<FetchedPartition>> reading = new ArrayList<>();
         try {
             readInto(reading);
@@ -93,7 +112,11 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
 
     @Override
     protected void fail(Throwable failure) {
-        reply.completeExceptionally(failure);
+        if (failure.getCause() instanceof RejectedExecutionException) {
+            reply.complete(new Reply.Disconnect("the node stops"));
+        } else {
+            reply.completeExceptionally(failure);
+        }
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.coordinator.queue.message.Verdict;
 import io.weirlog.kafka.api.PartitionLookup;
 import io.weirlog.kafka.api.RequestContext;
+import io.weirlog.log.storage.CachedReads;
+import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.metadata.access.Operation;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.ResourceType;
@@ -16,10 +18,10 @@ import io.weirlog.server.request.ReadTurns;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
@@ -107,16 +109,24 @@ final class PendingShareFetch {
     }
 
     private CompletableFuture<Void> taken(QueueReply.Taken taken, QueueRequest.Wish wish) {
-        return CompletableFuture.runAsync(
-                        () -> {
+        long bytesMax = wish.bytesMax() + MARGIN_BYTES;
+        boolean inPlace = isQuick(taken.ranges());
+        return CompletableFuture.completedFuture(taken.ranges())
+                .thenComposeAsync(
+                        ranges -> {
                             acknowledgements.settled(taken.outcomes());
-                            if (mayDeliver() && dependencies.sessions().leased(session, taken)) {
-                                read(taken.ranges(), wish.bytesMax() + MARGIN_BYTES);
+                            if (!mayDeliver() || !dependencies.sessions().leased(session, taken)) {
+                                settle(givenBack(ranges));
+                            } else if (inPlace) {
+                                return deliverInPlace(ranges, bytesMax);
                             } else {
-                                settle(givenBack(taken.ranges()));
+                                deliver(read(ranges, bytesMax));
                             }
+                            return CompletableFuture.<Void>completedFuture(null);
                         },
-                        reader(taken.ranges()))
+                        inPlace
+                                ? context.connection().thread()
+                                : broker.dependencies().executor())
                 .whenComplete((_, failure) -> {
                     if (failure != null) {
                         settle(givenBack(taken.ranges()));
@@ -131,49 +141,75 @@ final class PendingShareFetch {
                 && context.authorizer().permits(Operation.READ, ResourceType.GROUP, session.group());
     }
 
-    /// Chooses the thread that reads. Small reads of recent records come from memory, so they use the network thread.
-    /// With several disks they do not, because one hanging disk must not block that thread.
-    private Executor reader(List<LeasedRange> ranges) {
-        var isQuick = ranges.isEmpty() || (dependencies.oneDisk() && ranges.size() <= IN_PLACE_RANGES_MAX);
-        long bytes = 0;
-        for (var range : ranges) {
-            bytes += range.bytes();
-            isQuick = isQuick
-                    && bytes <= IN_PLACE_BYTES_MAX
-                    && !dependencies
-                            .partitions()
-                            .isInOlderSegment(range.partition(), range.start().value());
-        }
-        return isQuick ? context.connection().thread() : broker.dependencies().executor();
+    /// Returns whether the network thread tries the read. With several disks it does not, because it would open files,
+    /// and one hanging disk must not block that thread.
+    private boolean isQuick(List<LeasedRange> ranges) {
+        return ranges.isEmpty()
+                || (dependencies.oneDisk()
+                        && ranges.size() <= IN_PLACE_RANGES_MAX
+                        && ranges.stream().mapToLong(LeasedRange::bytes).sum() <= IN_PLACE_BYTES_MAX);
     }
 
-    private void read(List<LeasedRange> ranges, long bytesMax) {
+    private CompletableFuture<Void> deliverInPlace(List<LeasedRange> ranges, long bytesMax) {
+        try {
+            deliver(CachedReads.only(() -> read(ranges, bytesMax)));
+            return CompletableFuture.completedFuture(null);
+        } catch (ColdReadException e) {
+            return CompletableFuture.runAsync(
+                    () -> deliver(read(ranges, bytesMax)), broker.dependencies().executor());
+        }
+    }
+
+    private record Found(
+            Map<SharePartition, LeasedBatches> batches,
+            Map<SharePartition, Errors> errors,
+            List<Settlement> undelivered) {
+        void close() {
+            batches.values().forEach(LeasedBatches::close);
+        }
+    }
+
+    /// Changes neither the answer nor the leases, so that another thread can begin again.
+    private Found read(List<LeasedRange> ranges, long bytesMax) {
         var byPartition = new LinkedHashMap<TopicPartition, List<LeasedRange>>();
         ranges.forEach(range -> byPartition
                 .computeIfAbsent(range.partition(), _ -> new ArrayList<>())
                 .add(range));
         var access = new PartitionAccess(dependencies.partitions(), context);
-        var undelivered = new ArrayList<Settlement>();
-        var opened = new ArrayList<LeasedBatches>();
+        var found = new Found(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+        long bytesLeft = bytesMax;
+        long copyBytesLeft = COPIED_BYTES_MAX;
         try {
-            byPartition.forEach((id, own) -> {
-                var partition = SharePartition.of(id);
+            for (var own : byPartition.entrySet()) {
+                var partition = SharePartition.of(own.getKey());
                 var error = access.error(partition);
                 if (error != Errors.NONE) {
-                    answer.add(partition, error);
-                    undelivered.addAll(givenBack(own));
-                    return;
+                    found.errors().put(partition, error);
+                    found.undelivered().addAll(givenBack(own.getValue()));
+                    continue;
                 }
-                var batches = new LeasedBatches(broker.entries().reads(), id, own);
-                opened.add(batches);
-                batches.read(bytesMax - answer.recordBytes(), COPIED_BYTES_MAX - answer.copiedBytes());
-                answer.add(partition, batches);
-                undelivered.addAll(batches.undelivered());
-            });
-            settle(undelivered);
+                var batches = new LeasedBatches(broker.entries().reads(), own.getKey(), own.getValue());
+                found.batches().put(partition, batches);
+                batches.read(bytesLeft, copyBytesLeft);
+                bytesLeft -= batches.records().sizeInBytes();
+                copyBytesLeft -= batches.copiedBytes();
+                found.undelivered().addAll(batches.undelivered());
+            }
+            return found;
+        } catch (RuntimeException | Error e) {
+            found.close();
+            throw e;
+        }
+    }
+
+    private void deliver(Found found) {
+        try {
+            found.errors().forEach(answer::add);
+            found.batches().forEach(answer::add);
+            settle(found.undelivered());
             broker.throttle().adjust(context.client(), QuotaKey.BYTES_READ_PER_SECOND, answer.recordBytes() - 1);
         } catch (RuntimeException | Error e) {
-            opened.forEach(LeasedBatches::close);
+            found.close();
             throw e;
         }
     }

@@ -24,7 +24,6 @@ final class ShareFetchAnswer {
     private final Map<SharePartition, PartitionData> entries = new HashMap<>();
     private final List<LogSlice> slices = new ArrayList<>();
     private long recordBytes;
-    private long copiedBytes;
 
     /// Replaces Kafka's class, which cannot wrap a finished body.
     static final class Response extends AbstractResponse {
@@ -110,12 +109,7 @@ final class ShareFetchAnswer {
                 .setAcquiredRecords(batches.acquired())
                 .records()
                 .sizeInBytes();
-        copiedBytes += batches.copiedBytes();
         slices.addAll(batches.slices());
-    }
-
-    long copiedBytes() {
-        return copiedBytes;
     }
 
     long recordBytes() {

@@ -211,7 +211,9 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         current = life;
         try {
             connections.retryNow(controllers.address(node));
+            // Each answer schedules the next heartbeat, so it must not wait behind the work of clients.
             ControllerServiceGrpc.newStub(connections.channel(controllers.address(node)))
+                    .withExecutor(answer -> Timers.tryExecute(timer, answer))
                     .heartbeat(life);
             life.beat(now);
         } catch (IllegalStateException e) {

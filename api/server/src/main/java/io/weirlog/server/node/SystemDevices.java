@@ -11,6 +11,7 @@ import io.weirlog.replication.ReplicaManagerConfig;
 import io.weirlog.replication.directory.AbsentDirectories;
 import io.weirlog.replication.directory.DataDirectory;
 import io.weirlog.replication.directory.DiskWatch;
+import io.weirlog.replication.directory.ReadPools;
 import io.weirlog.replication.directory.TimedStorage;
 import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.IsrController;
@@ -143,7 +144,8 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
 
     @Override
     public ReplicaManager openPartitions(ReplicaManagerConfig config, IsrController controller) throws IOException {
-        var storage = new TimedStorage(new FileStorage(), this::watchOf);
+        var storage =
+                resources.opened(new ReadPools(new TimedStorage(new FileStorage(), this::watchOf), watches.keySet()));
         return new ReplicaManager(self, storage, config, clock, transport, controller);
     }
 
@@ -152,7 +154,7 @@ final class SystemDevices implements BrokerDevices, AutoCloseable {
         return new Archive(
                 config.location().open(),
                 UploadConfig.of(config),
-                new FileStorage(CACHE_FILES_OPEN_MAX),
+                resources.opened(new ReadPools(new FileStorage(CACHE_FILES_OPEN_MAX), List.of(config.cacheDir()))),
                 CacheConfig.of(config.cacheBytes()));
     }
 

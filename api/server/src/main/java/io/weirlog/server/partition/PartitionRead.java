@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param exactEpoch whether a leader that lacks `lastEpoch` reports a truncation even if its preceding epoch reaches
 ///     `from`. The reader must then locate the divergence in its own epochs (Q3). A consumer's epoch is not exact:
 ///     tools commit the current epoch with any offset, and the log forgets an epoch without records.
+/// @param loads whether the batches are brought into the page cache, so that a network thread can send them
 public record PartitionRead(
         TopicPartition id,
         long from,
@@ -21,7 +22,8 @@ public record PartitionRead(
         int maxBytes,
         IsolationLevel isolation,
         boolean fromFollower,
-        boolean exactEpoch) {
+        boolean exactEpoch,
+        boolean loads) {
     public PartitionRead(
             TopicPartition id,
             long from,
@@ -29,10 +31,15 @@ public record PartitionRead(
             int maxBytes,
             IsolationLevel isolation,
             boolean fromFollower) {
-        this(id, from, lastEpoch, maxBytes, isolation, fromFollower, false);
+        this(id, from, lastEpoch, maxBytes, isolation, fromFollower, false, true);
     }
 
     public PartitionRead withExactEpoch() {
-        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, true);
+        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, true, loads);
+    }
+
+    /// Returns this read for a reader that will look at only a part of the batches.
+    public PartitionRead withoutLoading() {
+        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, exactEpoch, false);
     }
 }

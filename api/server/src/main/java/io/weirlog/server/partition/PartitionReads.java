@@ -20,11 +20,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads this broker's partitions for clients of any protocol, never past the high watermark. Thread-safe; a read may
-/// wait for a disk, but never for the archive's store.
+/// wait for a disk ([io.weirlog.replication.directory.ReadPools]), but never for the archive's store.
 ///
 /// Answers that a client treats as final, such as a truncation or the log end, are given only after this broker has
 /// confirmed that it still leads. Otherwise the answer is [ReadRefusal.NotLeader].
@@ -57,6 +58,17 @@ public final class PartitionReads {
     /// @return a completed future if there is data; a refusal may complete later, on any thread
     public CompletableFuture<PartitionReadResult> read(PartitionRead read) {
         return sure(read.id(), readNow(read), new PartitionReadResult.Refused(new ReadRefusal.NotLeader()));
+    }
+
+    /// Brings the bytes of a later read into the page cache. That read reports any failure.
+    public void prefetch(PartitionRead read) {
+        try {
+            if (view(read.id()) instanceof PartitionView.Open open) {
+                new ReplicaRead(tiered(read.id(), open.epoch(), open.log()), read).prefetch(open.highWatermark());
+            }
+        } catch (LogClosedException | IOException e) {
+            LOG.debug("{} cannot be read in advance", read.id(), e);
+        }
     }
 
     /// Looks up an offset at the partition's leader.
@@ -126,7 +138,8 @@ public final class PartitionReads {
 
     public ReadRefusal.Unreadable refusal(TopicPartition id, IOException e) {
         if (SystemLimitException.isCauseOf(e)) {
-            return new ReadRefusal.Overloaded("open files");
+            return new ReadRefusal.Overloaded(
+                    e.getCause() instanceof TimeoutException ? "reads that wait for the disk" : "open files");
         }
         logFailure(id, e);
         return switch (e) {

@@ -84,7 +84,7 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
                         new ReadRefusal.OutOfRange(log.local().tier().start(), toldWatermark));
             case ReadResult.Slice(var slice) ->
                 new PartitionReadResult.Data(
-                        slice,
+                        loaded(slice),
                         start,
                         watermark,
                         toldWatermark,
@@ -93,6 +93,26 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
                         found.aborted(),
                         Optional.empty());
         };
+    }
+
+    private LogSlice loaded(LogSlice slice) throws IOException {
+        try {
+            if (read.loads() && !slice.isCached()) {
+                slice.load();
+            }
+            return slice;
+        } catch (IOException | RuntimeException | Error e) {
+            slice.close();
+            throw e;
+        }
+    }
+
+    /// See [PartitionReads#prefetch].
+    void prefetch(Offset watermark) throws IOException {
+        if (read.from() >= 0
+                && batches(log.readableStart(), watermark, watermark) instanceof PartitionReadResult.Data data) {
+            data.slice().close();
+        }
     }
 
     private PartitionReadResult.Data pending(

@@ -11,6 +11,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.ReplicationServiceGrpc;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.network.RequestDecoder;
@@ -70,8 +71,8 @@ public final class InternalListener implements AutoCloseable {
             throws IOException {
         this.streams = streams;
         var builder = NettyServerBuilder.forAddress(address, security)
-                .executor(executor)
-                .callExecutor(new ByService())
+                .directExecutor()
+                .callExecutor(new ByService(executor))
                 .addStreamTracerFactory(limiter)
                 .maxConcurrentCallsPerConnection(relayedCallsMax + OWN_CALLS_MAX)
                 .maxInboundMessageSize(Math.max(NodeConnections.MESSAGE_BYTES_MAX, messageBytesMax))
@@ -85,16 +86,19 @@ public final class InternalListener implements AutoCloseable {
         server = builder.build().start();
     }
 
-    /// Runs replication and append calls on the network threads. They only pass messages on, and this saves one thread
-    /// handoff per batch.
-    private static final class ByService implements ServerCallExecutorSupplier {
+    /// Runs replication, appends and heartbeats on the network threads. They only pass messages on. This saves one
+    /// thread handoff per batch, and heartbeats never wait behind the work of clients.
+    private record ByService(Executor others) implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata metadata) {
             var service = call.getMethodDescriptor().getServiceName();
             return ReplicationServiceGrpc.SERVICE_NAME.equals(service)
                             || ProducerServiceGrpc.SERVICE_NAME.equals(service)
-                    ? Runnable::run
-                    : null;
+                            || ControllerServiceGrpc.getHeartbeatMethod()
+                                    .getFullMethodName()
+                                    .equals(call.getMethodDescriptor().getFullMethodName())
+                    ? null
+                    : others;
         }
     }
 

@@ -1,8 +1,16 @@
 package io.weirlog.server.peer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.CallOptions;
 import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.weirlog.internal.v1.ControllerServiceGrpc;
+import io.weirlog.internal.v1.HeartbeatRequest;
+import io.weirlog.internal.v1.HeartbeatResponse;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.tls.RawStreams;
@@ -13,12 +21,61 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class InternalListenerTest {
     private static final int WAIT_MILLIS_MAX = 60_000;
+
+    @Test
+    void heartbeatsDoNotNeedTheSharedExecutor(@TempDir Path folder) throws Exception {
+        var controller = new ControllerServiceGrpc.ControllerServiceImplBase() {
+            @Override
+            public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatResponse> answers) {
+                return new StreamObserver<>() {
+                    @Override
+                    public void onNext(HeartbeatRequest request) {
+                        answers.onNext(HeartbeatResponse.getDefaultInstance());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {}
+
+                    @Override
+                    public void onCompleted() {
+                        answers.onCompleted();
+                    }
+                };
+            }
+        };
+        try (var listener = new InternalListener(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                InsecureServerCredentials.create(),
+                new InboundRequestLimiter(NodeConfig.embedded(folder).limits()),
+                new RawStreams((byte) 0, (connection, read) -> {}),
+                List.of(controller),
+                neverRun -> {},
+                1 << 20,
+                1)) {
+            var channel = ManagedChannelBuilder.forAddress("127.0.0.1", listener.port())
+                    .usePlaintext()
+                    .build();
+            try {
+                var options = CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS);
+                assertEquals(
+                        HeartbeatResponse.getDefaultInstance(),
+                        ClientCalls.blockingUnaryCall(
+                                channel,
+                                ControllerServiceGrpc.getHeartbeatMethod(),
+                                options,
+                                HeartbeatRequest.getDefaultInstance()));
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
 
     /// Its kernel goes on taking bytes, so that only an answer of its own shows that it lives.
     @Test

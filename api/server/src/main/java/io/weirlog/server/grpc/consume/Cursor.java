@@ -36,8 +36,12 @@ final class Cursor {
     boolean halted;
     /// Everything up to the watermark is sent, and the client has been told so.
     boolean endAnnounced;
-    /// Whether the cursor is in the delivery's ready queue.
+    /// Whether the cursor is in the delivery's ready queue, or among its [ColdCursors].
     boolean queued;
+
+    /// Whether the next read's records were loaded. That read may wait for the disk, so that the cursor advances even
+    /// if the page cache has dropped them again.
+    boolean prefetched;
     /// Whether the cursor waits for a lookup, a read or a leader. It continues without action by the client.
     boolean resting;
     /// Whether the cursor was removed from the stream.

@@ -1,5 +1,7 @@
 package io.weirlog.server.grpc.consume;
 
+import io.weirlog.log.storage.CachedReads;
+import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.ErrorReason;
@@ -34,6 +36,7 @@ final class CursorTurn {
     }
 
     /// @param cursor must have a resolved position
+    /// @throws ColdReadException if the records must be loaded first
     void take(Cursor cursor) {
         var reading = cursor.remote;
         if (reading != null) {
@@ -51,7 +54,11 @@ final class CursorTurn {
     private void readHere(Cursor cursor) {
         var wanted = new PartitionReader.Wanted(
                 cursor.topic, cursor.id, cursor.position, cursor.lastEpoch, cursor.fromFollower, cursor.isolation);
-        var reading = reader.read(wanted, sender.batchBytesMax());
+        int bytesMax = sender.batchBytesMax();
+        var reading = cursor.prefetched
+                ? reader.read(wanted, bytesMax)
+                : CachedReads.only(() -> reader.read(wanted, bytesMax));
+        cursor.prefetched = false;
         if (reading.isDone()) {
             deliver(cursor, reading.join());
             return;

@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.consume;
 
+import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.ConsumeResponse;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /// state     leaves it when
 /// ready     it was read to the watermark -> waiting; another broker leads it -> elsewhere;
 ///           it has no leader, or its start is being looked up -> resting; it met a problem -> halted;
-///           the client pauses it -> paused
+///           the client pauses it -> paused; its records are not in the page cache -> cold
+/// cold      they are loaded -> ready
 /// waiting   the watermark passes the position, or its download from the archive ends -> ready
 /// elsewhere its leader has sent something -> ready; it has another leader -> resting
 /// resting   a moment has passed, or the start is known -> ready
@@ -47,6 +49,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private final BatchSender sender;
     private final Optional<RemoteSources> remote;
     private final CursorTurn turn;
+    private final ColdCursors cold;
     private final Map<Integer, Cursor> cursors = new HashMap<>();
     private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
 
@@ -65,6 +68,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         this.sender = new BatchSender(reader, form, responses);
         this.remote = remote.map(dependencies -> new RemoteSources(dependencies, remoteReader, this));
         this.turn = new CursorTurn(reader, subscriptions, sender, stream, this, this.remote);
+        this.cold = new ColdCursors(reader, stream, this::awaken);
     }
 
     /// Adds cursors and queues them for reading.
@@ -80,6 +84,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         var cursor = find(assignment);
         if (cursor != null) {
             cursors.remove(assignment);
+            cold.remove(cursor);
             cursor.removed = true;
             cursor.release();
         }
@@ -185,7 +190,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
 
     /// Whether there is something to send that the client has given credit for.
     boolean hasMore() {
-        return sender.hasCredit() && !ready.isEmpty();
+        return sender.hasCredit() && (!ready.isEmpty() || cold.areDue());
     }
 
     /// Sends until there is nothing to send, no credit, or no room in the transport.
@@ -212,6 +217,9 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
             }
         }
         responses.endTurn();
+        if (cold.areDue() && stream.canSend() && sender.hasCredit()) {
+            cold.loadNext(sender.batchBytesMax());
+        }
         // Request nothing from other leaders while the client is throttled: the data would only be buffered here.
         var wanted = responses.isHeld() ? 0 : sender.creditBytes();
         remote.ifPresent(sources -> sources.flush(wanted));
@@ -222,6 +230,8 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private void deliverOrHalt(Cursor cursor) {
         try {
             deliver(cursor);
+        } catch (ColdReadException e) {
+            cold.add(cursor);
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("{} could not be read for a consumer", cursor.id, e);
             halt(cursor, ServerProblems.internal("the partition could not be read: see the broker's log"));

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,13 +43,15 @@ public final class PartitionReader {
 
     private final TopicLookup topics;
     private final PartitionReads reads;
+    private final Executor executor;
     private final ReadProblems problems;
     private final BatchUnpacker unpacker;
     /// Limits the log lines, because clients retry the read of a damaged batch endlessly.
     private final LogRateLimiter logLimiter =
             new LogRateLimiter(FAILURES_LOGGED_PER_MINUTE_MAX, java.time.Duration.ofMinutes(1));
 
-    PartitionReader(TopicLookup topics, PartitionReads reads, int decompressedBytesMax) {
+    PartitionReader(TopicLookup topics, PartitionReads reads, Executor executor, int decompressedBytesMax) {
+        this.executor = executor;
         this.topics = topics;
         this.reads = reads;
         this.problems = new ReadProblems(topics, reads);
@@ -91,6 +94,13 @@ public final class PartitionReader {
             case PartitionReadResult.Refused(var refusal) ->
                 new Outcome.Failed(problems.of(wanted.topic(), wanted.id(), wanted.from(), refusal));
         });
+    }
+
+    /// Brings a cursor's next records into the page cache, on another thread.
+    CompletableFuture<Void> prefetch(Cursor cursor, int maxBytes) {
+        var read = new PartitionRead(
+                cursor.id, cursor.position, Optional.empty(), maxBytes, cursor.isolation, cursor.fromFollower);
+        return CompletableFuture.completedFuture(read).thenAcceptAsync(reads::prefetch, executor);
     }
 
     /// The epoch of the record before `offset`, for the reader's next read; empty if that is not known.

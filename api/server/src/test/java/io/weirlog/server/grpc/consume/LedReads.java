@@ -9,7 +9,7 @@ public final class LedReads {
     private LedReads() {}
 
     public static PartitionReader reader(LedPartition led) {
-        return new PartitionReader(led.topics, new PartitionReads(led.partitions), 1 << 20);
+        return new PartitionReader(led.topics, new PartitionReads(led.partitions), Runnable::run, 1 << 20);
     }
 
     static OffsetReader offsets(LedPartition led) {

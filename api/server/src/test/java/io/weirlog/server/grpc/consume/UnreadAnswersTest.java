@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.weirlog.log.LogConfig;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.NodeFacts;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.grpc.OpenStreams;
+import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import io.weirlog.v1.ConsumeInitial;
@@ -23,6 +25,7 @@ import io.weirlog.v1.Pause;
 import io.weirlog.wire.Framed;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -111,7 +114,7 @@ class UnreadAnswersTest {
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF));
                 var openStreams = new OpenStreams()) {
             var transport = new Transport();
-            var stream = open(led, openStreams, transport, memory);
+            var stream = open(led, openStreams, transport, LedReads.reader(led));
             assertEquals(1, transport.requested);
             stream.onNext(ConsumeRequest.newBuilder()
                     .setInitial(ConsumeInitial.newBuilder()
@@ -175,7 +178,7 @@ class UnreadAnswersTest {
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF));
                 var openStreams = new OpenStreams(timer)) {
             var transport = new Transport();
-            var stream = open(led, openStreams, transport, memory);
+            var stream = open(led, openStreams, transport, LedReads.reader(led));
             stream.onNext(ConsumeRequest.newBuilder()
                     .setInitial(ConsumeInitial.newBuilder()
                             .setCredit(Credit.newBuilder().setRecords(100).setBytes(1 << 20))
@@ -196,8 +199,45 @@ class UnreadAnswersTest {
         }
     }
 
-    private static ConsumeStream open(
-            LedPartition led, OpenStreams openStreams, Transport transport, RequestMemory unread) {
+    /// The first record is cold, because the indexes of its closed segment are not open.
+    @Test
+    void freshRecordsOvertakeColdOnesWhichLoadOneAtATime(@TempDir Path folder) throws Exception {
+        var config = LogConfig.builder().segmentBytes(100).build();
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF), config);
+                var openStreams = new OpenStreams()) {
+            led.append();
+            led.append();
+            var loads = new ArrayDeque<Runnable>();
+            var reader = new PartitionReader(led.topics, new PartitionReads(led.partitions), loads::add, 1 << 20);
+            var transport = new Transport();
+            var partitions = ExplicitPartitions.newBuilder();
+            for (int offset : List.of(0, 0, 1)) {
+                partitions
+                        .addPartitionsBuilder()
+                        .setTopic(LedPartition.TOPIC)
+                        .setPartition(0)
+                        .getStartBuilder()
+                        .setOffset(offset);
+            }
+            open(led, openStreams, transport, reader)
+                    .onNext(ConsumeRequest.newBuilder()
+                            .setInitial(ConsumeInitial.newBuilder()
+                                    .setCredit(
+                                            Credit.newBuilder().setRecords(100).setBytes(1 << 20))
+                                    .setPartitions(partitions))
+                            .build());
+
+            for (int sent : List.of(1, 3)) {
+                assertEquals(sent, transport.batches.get());
+                assertEquals(1, loads.size());
+                loads.remove().run();
+            }
+            assertEquals(5, transport.batches.get());
+            assertTrue(loads.isEmpty());
+        }
+    }
+
+    private ConsumeStream open(LedPartition led, OpenStreams openStreams, Transport transport, PartitionReader reader) {
         var facts = new NodeFacts(
                 "cluster",
                 LedPartition.SELF,
@@ -207,9 +247,9 @@ class UnreadAnswersTest {
                 facts,
                 openStreams,
                 LedReads.subscriptions(led),
-                LedReads.reader(led),
+                reader,
                 transport,
-                new UnreadAnswers(unread, PEER),
+                new UnreadAnswers(memory, PEER),
                 MoreExecutors.newSequentialExecutor(Runnable::run),
                 Optional.empty(),
                 Optional.empty());

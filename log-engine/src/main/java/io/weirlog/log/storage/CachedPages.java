@@ -1,0 +1,76 @@
+package io.weirlog.log.storage;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
+import java.util.concurrent.TimeUnit;
+
+/// Finds out whether the page cache has bytes of a file, by `mincore(2)` on a mapping that is never touched.
+/// Thread-safe: a race only loses a remembered range.
+///
+/// A probe takes four system calls, so it covers the next read too, and its result is trusted for a second. Bytes that
+/// are appended within that second need no probe either.
+final class CachedPages {
+    private static final long TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long AHEAD_BYTES = 2 << 20;
+
+    private final ReopenedChannel channel;
+
+    /// The end of the file has its own range, so that readers of old records do not displace it.
+    private volatile Range tail = new Range(0, 0, System.nanoTime() - TRUSTED_NANOS);
+
+    private volatile Range latest = tail;
+
+    private record Range(long from, long to, long seenNanos) {
+        boolean covers(long start, long end, long nowNanos) {
+            return from <= start && end <= to && nowNanos - seenNanos < TRUSTED_NANOS;
+        }
+    }
+
+    CachedPages(ReopenedChannel channel) {
+        this.channel = channel;
+    }
+
+    boolean contain(long from, long to) {
+        long nowNanos = System.nanoTime();
+        try {
+            return from == to
+                    || tail.covers(from, to, nowNanos)
+                    || latest.covers(from, to, nowNanos)
+                    || channel.with(file -> probe(file, from, to, nowNanos));
+        } catch (IOException e) {
+            return false; // The read itself finds and reports a failure of the file.
+        }
+    }
+
+    /// Remembers bytes that were just read. Some file systems, such as ZFS, keep them outside the page cache.
+    void loaded(long from, long to) {
+        latest = new Range(from, to, System.nanoTime());
+    }
+
+    private boolean probe(FileChannel file, long from, long to, long nowNanos) throws IOException {
+        long size = file.size();
+        if (to > size) {
+            return false;
+        }
+        if (!tail.covers(size, size, nowNanos)) {
+            tail = new Range(size, Long.MAX_VALUE, nowNanos);
+        }
+        long end = Math.min(size, to + AHEAD_BYTES);
+        try (var arena = Arena.ofConfined()) {
+            var pages = file.map(FileChannel.MapMode.READ_ONLY, from, end - from, arena);
+            if (!pages.isLoaded()) {
+                if (!pages.asSlice(0, to - from).isLoaded()) {
+                    return false;
+                }
+                end = to;
+            }
+        }
+        if (end == size) {
+            tail = new Range(from, Long.MAX_VALUE, nowNanos);
+        } else {
+            latest = new Range(from, end, nowNanos);
+        }
+        return true;
+    }
+}
