@@ -210,7 +210,7 @@ class FetchEdgesTest {
     }
 
     @Test
-    void hasNoSessions() throws IOException {
+    void refusesUnknownSessionsAndOpensNoneUnasked() throws IOException {
         try (var client = Wire.to(node)) {
             var request = Samples.fetch(TOPIC, 0).setSessionId(5).setSessionEpoch(1);
             var answer = (FetchResponse) client.ask(ApiKeys.FETCH, VERSION, request);

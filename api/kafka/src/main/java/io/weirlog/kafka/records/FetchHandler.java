@@ -15,28 +15,27 @@ import io.weirlog.server.request.Throttle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/// Reads partitions, and waits for records if there are too few. There are no fetch sessions (KIP-227): the response
-/// names session 0, so clients list all their partitions in each request.
+/// Reads partitions, and waits for records if there are too few. Each read checks the rights ([PendingFetch]), because
+/// a
+/// request in a session does not name all its topics.
 public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchResponseData> {
-    private static final long UNKNOWN_OFFSET = -1;
+    /// The sessions may take the heap divided by this number.
+    private static final int SESSIONS_HEAP_DIVISOR = 16;
     /// The longest wait for the read quota. Some clients time out a fetch ten seconds after its maximum wait.
     private static final long TURN_SECONDS_MAX = 5;
 
     private final PartitionFetcher.Sources sources;
     private final PendingFetch.Dependencies dependencies;
     private final Throttle throttle;
+    private final FetchSessions sessions;
     private final int bytesMax;
 
     public FetchHandler(ServedBroker broker) {
@@ -52,6 +51,9 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
                 broker.dependencies().executor(),
                 broker.dependencies().timers(),
                 oneDisk);
+        this.sessions = new FetchSessions(
+                Runtime.getRuntime().maxMemory() / SESSIONS_HEAP_DIVISOR,
+                (more, wake) -> more.watch(entries.partitions(), wake));
         this.throttle = broker.throttle();
         this.bytesMax = broker.config().limits().maxFetchBytes();
     }
@@ -60,49 +62,6 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
     @Override
     public Pipelining pipelining() {
         return dependencies.oneDisk() ? Pipelining.SERIAL_INLINE : Pipelining.SERIAL;
-    }
-
-    @Override
-    protected CompletableFuture<Reply> authorize(FetchRequestData request, RequestContext context) {
-        return filterItems(
-                request,
-                FetchRequestData::topics,
-                topic -> readError(topic, context),
-                FetchResponseData::responses,
-                FetchHandler::denied,
-                allowed -> {
-                    var served = handle(allowed, context);
-                    return served.isDone() ? served : served.thenCompose(reply -> reauthorize(reply, allowed, context));
-                });
-    }
-
-    private Errors readError(FetchTopic topic, RequestContext context) {
-        return partitions.errorFor(context.authorizer(), Operation.READ, topic.topicId(), topic.topic());
-    }
-
-    private static FetchableTopicResponse denied(FetchTopic topic, short error) {
-        return new FetchableTopicResponse()
-                .setTopicId(topic.topicId())
-                .setTopic(topic.topic())
-                .setPartitions(topic.partitions().stream()
-                        .map(partition -> new PartitionData()
-                                .setPartitionIndex(partition.partition())
-                                .setHighWatermark(UNKNOWN_OFFSET)
-                                .setRecords(MemoryRecords.EMPTY)
-                                .setErrorCode(error))
-                        .toList());
-    }
-
-    /// A fetch may wait for a minute, and its client may lose a permission meanwhile. It must not get records that are
-    /// written after that, so the fetch is repeated without waiting.
-    private CompletableFuture<Reply> reauthorize(Reply reply, FetchRequestData request, RequestContext context) {
-        if (request.topics().stream().allMatch(topic -> readError(topic, context) == Errors.NONE)) {
-            return CompletableFuture.completedFuture(reply);
-        }
-        if (reply instanceof Reply.Body(var _, var slices)) {
-            slices.forEach(LogSlice::close);
-        }
-        return authorize(request.duplicate().setMaxWaitMs(0), context);
     }
 
     /// Allocates nothing, since this API is frequent.
@@ -124,27 +83,37 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         if (FetchRequest.replicaId(request) != FetchRequest.CONSUMER_REPLICA_ID) {
             throw Errors.INVALID_REQUEST.exception("replicas of this cluster do not follow over this port");
         }
-        // The epoch alone says whether a fetch is a full one. Clients send any id with it.
-        if (!new FetchMetadata(request.sessionId(), request.sessionEpoch()).isFull()) {
-            throw Errors.FETCH_SESSION_ID_NOT_FOUND.exception();
-        }
-        var login = context.connection().login();
-        return fetch(request, context, new ReadTurns(throttle, context.client()))
-                .thenApply(reply -> afterWaiting(reply, login));
+        var owner = new FetchSessions.Owner(
+                context.connection().closed(), context.client().principalName());
+        return switch (sessions.begin(owner, request, context.version(), System.nanoTime())) {
+            case FetchSessions.Begun.Refused(var error) ->
+                Reply.now(new FetchResponseData().setErrorCode(error.code()));
+            case FetchSessions.Begun.With(var scope) ->
+                fetch(request, scope, context, new ReadTurns(throttle, context.client()))
+                        .thenApply(reply -> {
+                            if (reply instanceof Reply.Body(FetchResponseData answer, var _)) {
+                                scope.sending(answer);
+                            }
+                            return afterWaiting(reply, context.connection().login());
+                        });
+        };
     }
 
-    private CompletableFuture<Reply> fetch(FetchRequestData request, RequestContext context, ReadTurns turns) {
+    private CompletableFuture<Reply> fetch(
+            FetchRequestData request, FetchScope scope, RequestContext context, ReadTurns turns) {
         var fetcher = new PartitionFetcher(sources, request, context.version());
-        var pending =
-                new PendingFetch(dependencies, request, context, fetcher, (int) Math.min(bytesMax, turns.bytesMax()));
+        var pending = new PendingFetch(
+                dependencies, request, scope, context, fetcher, (int) Math.min(bytesMax, turns.bytesMax()));
         var fetched = pending.begin();
-        return turns.isLimited() ? fetched.thenCompose(reply -> atTurn(reply, request, context, turns)) : fetched;
+        return turns.isLimited()
+                ? fetched.thenCompose(reply -> atTurn(reply, request, scope, context, turns))
+                : fetched;
     }
 
     /// Returns the response if the read quota allows it now. Otherwise waits for the quota and repeats the read. If the
     /// wait is too long, the client gets no records and fetches again, as with Kafka's brokers.
     private CompletableFuture<Reply> atTurn(
-            Reply reply, FetchRequestData request, RequestContext context, ReadTurns turns) {
+            Reply reply, FetchRequestData request, FetchScope scope, RequestContext context, ReadTurns turns) {
         if (!(reply instanceof Reply.Body(FetchResponseData answer, var slices))) {
             return CompletableFuture.completedFuture(reply);
         }
@@ -158,8 +127,9 @@ public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchRes
         return turn.granted()
                 .orTimeout(TURN_SECONDS_MAX, TimeUnit.SECONDS)
                 .handle((_, late) -> late == null)
-                .thenCompose(granted ->
-                        granted ? fetch(request.duplicate().setMaxWaitMs(0), context, turns) : Reply.now(answer));
+                .thenCompose(granted -> granted
+                        ? fetch(request.duplicate().setMaxWaitMs(0), scope, context, turns)
+                        : Reply.now(answer));
     }
 
     /// A fetch may wait for a minute, and its login may end meanwhile. An answer without records is still sent, so that

@@ -7,9 +7,11 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.kafka.api.ClusterView;
 import io.weirlog.kafka.api.KafkaErrors;
 import io.weirlog.kafka.api.PartitionLookup;
+import io.weirlog.kafka.api.RequestContext;
 import io.weirlog.kafka.api.RequestedTopic;
 import io.weirlog.kafka.api.SliceRecords;
 import io.weirlog.log.LogSlice;
+import io.weirlog.metadata.access.Operation;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.PartitionRead;
@@ -96,6 +98,13 @@ final class PartitionFetcher {
         return sources.partitions().topic(wanted.topicId(), wanted.topic());
     }
 
+    /// Returns `NONE` if the client may read the topic now.
+    Errors denial(FetchTopic topic, RequestContext context) {
+        return context.connection().authorizer().isOn()
+                ? sources.partitions().errorFor(context.authorizer(), Operation.READ, topic.topicId(), topic.topic())
+                : Errors.NONE;
+    }
+
     /// Reads as many whole batches as there is room for.
     ///
     /// @return a future that is already complete if there is data
@@ -160,7 +169,7 @@ final class PartitionFetcher {
                 .setRecords(MemoryRecords.EMPTY);
     }
 
-    private static FetchedPartition failed(FetchPartition wanted, Errors error) {
+    static FetchedPartition failed(FetchPartition wanted, Errors error) {
         return atOnce(answer(wanted).setErrorCode(error.code()));
     }
 

@@ -8,17 +8,22 @@ import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.server.partition.DelayedFetch;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.protocol.Errors;
 
-/// One Fetch. It reads all its partitions, and where that is less than the reader wants, waits until there is more and
+/// One Fetch. It reads its due partitions, and where that is less than the reader wants, waits until there is more and
 /// reads them again.
 public final class PendingFetch extends DelayedFetch<FetchedPartition> {
     /// Reading more partitions inline would keep the network thread from its other connections.
@@ -26,10 +31,19 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
 
     private final Dependencies dependencies;
     private final FetchRequestData request;
+    private final FetchScope scope;
     private final RequestContext context;
     private final PartitionFetcher fetcher;
     private final long bytesMax;
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
+
+    /// The result of each topic's last check, by id and name. A denial lasts for the request, so it is audited once.
+    private final Map<Map.Entry<Uuid, String>, Errors> denials = new HashMap<>();
+
+    /// The partitions of the last read. Reads follow each other, though on changing threads.
+    private List<FetchTopic> due = List.of();
+
+    private int deniedPartitions;
 
     /// @param partitions wake the fetch when there is more to read
     /// @param executor for reads, which may wait for a disk
@@ -41,12 +55,14 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
     PendingFetch(
             Dependencies dependencies,
             FetchRequestData request,
+            FetchScope scope,
             RequestContext context,
             PartitionFetcher fetcher,
             int bytesMax) {
         super(dependencies.timers(), dependencies.executor(), request.minBytes() > 0 ? request.maxWaitMs() : 0);
         this.dependencies = dependencies;
         this.request = request;
+        this.scope = scope;
         this.context = context;
         this.fetcher = fetcher;
         this.bytesMax = Math.min(request.maxBytes(), bytesMax);
@@ -61,11 +77,16 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
     /// Only a virtual thread may wait for the disk. Others hand the fetch over at the first byte that is not cached.
     @Override
     protected CompletableFuture<List<FetchedPartition>> read() {
+        due = scope.due();
         if (Thread.currentThread().isVirtual()) {
             return readAll();
         }
         try {
-            return CachedReads.only(this::readAll);
+            return isQuick(due.stream()
+                            .mapToInt(topic -> topic.partitions().size())
+                            .sum())
+                    ? CachedReads.only(this::readAll)
+                    : readElsewhere();
         } catch (ColdReadException e) {
             return readElsewhere();
         }
@@ -92,16 +113,45 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
 
     private void readInto(List<CompletableFuture<FetchedPartition>> reading) {
         var bytesFound = 0L;
-        for (var topic : request.topics()) {
-            var named = fetcher.topic(topic);
-            for (var wanted : topic.partitions()) {
-                var fetched = fetcher.fetch(named, wanted, new PartitionFetcher.Room(bytesMax, bytesFound));
-                if (fetched.isDone() && !fetched.isCompletedExceptionally()) {
-                    bytesFound += fetched.join().sizeBytes();
-                }
-                reading.add(fetched);
+        deniedPartitions = 0;
+        for (var topic : due) {
+            int first = reading.size();
+            var key = Map.entry(topic.topicId(), topic.topic());
+            var denial = denials.computeIfAbsent(key, _ -> fetcher.denial(topic, context));
+            if (denial == Errors.NONE) {
+                bytesFound = readTopic(topic, bytesFound, reading);
+                // The fetch may have waited for a minute. It must not get records that were written after a right
+                // ended.
+                denial = fetcher.denial(topic, context);
+            }
+            if (denial != Errors.NONE) {
+                denials.put(key, denial);
+                deniedPartitions += topic.partitions().size();
+                deny(topic, denial, reading.subList(first, reading.size()));
             }
         }
+    }
+
+    /// Returns the bytes found so far, including those of earlier topics.
+    private long readTopic(FetchTopic topic, long bytesBefore, List<CompletableFuture<FetchedPartition>> reading) {
+        var bytesFound = bytesBefore;
+        var named = fetcher.topic(topic);
+        for (var wanted : topic.partitions()) {
+            var fetched = fetcher.fetch(named, wanted, new PartitionFetcher.Room(bytesMax, bytesFound));
+            if (fetched.isDone() && !fetched.isCompletedExceptionally()) {
+                bytesFound += fetched.join().sizeBytes();
+            }
+            reading.add(fetched);
+        }
+        return bytesFound;
+    }
+
+    private static void deny(FetchTopic topic, Errors denial, List<CompletableFuture<FetchedPartition>> results) {
+        close(results);
+        results.clear();
+        topic.partitions()
+                .forEach(wanted ->
+                        results.add(CompletableFuture.completedFuture(PartitionFetcher.failed(wanted, denial))));
     }
 
     private static void close(List<CompletableFuture<FetchedPartition>> reading) {
@@ -119,34 +169,48 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
         }
     }
 
+    /// Denied partitions do not end the wait for the others, as in Kafka.
     @Override
     protected boolean isEnough(List<FetchedPartition> found) {
-        return found.isEmpty()
+        return (found.size() == deniedPartitions && !scope.hasMoreThan(found.size()))
                 || found.stream().mapToLong(FetchedPartition::sizeBytes).sum() >= Math.min(request.minBytes(), bytesMax)
-                || found.stream().anyMatch(one -> one.more().isEmpty());
+                || found.stream().filter(one -> one.more().isEmpty()).count() > deniedPartitions;
     }
 
     @Override
     protected ReplicaManager.Watch watch(FetchedPartition found, Runnable wake) {
-        return found.more().orElseThrow().watch(dependencies.partitions(), wake);
+        return found.more()
+                .map(more -> more.watch(dependencies.partitions(), wake))
+                .orElse(() -> {});
     }
 
-    /// Chooses the thread that reads. Fresh records are in the page cache, so the network thread can read them. It does
-    /// not with several disks, because a hung disk must not block the clients of the others.
+    @Override
+    protected ReplicaManager.Watch watchOthers(Runnable wake) {
+        return scope.watch(wake);
+    }
+
     @Override
     protected Executor reader(List<FetchedPartition> found) {
-        return dependencies.oneDisk() && found.size() <= IN_PLACE_PARTITIONS_MAX
-                ? context.connection().thread()
-                : dependencies.executor();
+        return isQuick(found.size()) ? context.connection().thread() : dependencies.executor();
+    }
+
+    /// Returns whether the network thread tries the read. With several disks it does not, because it would open files,
+    /// and a hung disk must not block the clients of the others.
+    private boolean isQuick(int partitions) {
+        return dependencies.oneDisk() && partitions <= IN_PLACE_PARTITIONS_MAX;
     }
 
     @Override
     protected void answer(List<FetchedPartition> found) {
         var answer = new FetchResponseData();
         var next = found.iterator();
-        for (var topic : request.topics()) {
+        for (var topic : due) {
             var entry = new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
-            topic.partitions().forEach(_ -> entry.partitions().add(next.next().answer()));
+            for (var _ : topic.partitions()) {
+                var result = next.next();
+                scope.found(topic, result);
+                entry.partitions().add(result.answer());
+            }
             answer.responses().add(entry);
         }
         fetcher.addEndpoints(answer);

@@ -57,6 +57,11 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
     /// Runs `wake` once the partition has records beyond those in `found`.
     protected abstract ReplicaManager.Watch watch(T found, Runnable wake);
 
+    /// Runs `wake` once a partition that the last read has left out needs a read.
+    protected ReplicaManager.Watch watchOthers(Runnable wake) {
+        return () -> {};
+    }
+
     /// Returns the executor that reads again after a wait.
     protected abstract Executor reader(List<T> found);
 
@@ -124,9 +129,11 @@ public abstract class DelayedFetch<T extends DelayedFetch.Result> {
         }
         var watches =
                 found.stream().map(one -> watch(one, () -> next.complete(null))).toList();
+        var others = watchOthers(() -> next.complete(null));
         var _ = next.thenRunAsync(
                         () -> {
                             watches.forEach(ReplicaManager.Watch::close);
+                            others.close();
                             if (!over) {
                                 attempt();
                             }
