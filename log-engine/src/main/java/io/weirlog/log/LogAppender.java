@@ -388,10 +388,16 @@ final class LogAppender {
         var view = state.view();
         view.active().complete(view.activeBytes(), view.logEndOffset());
         producers.snapshot(view);
-        var next = Segment.create(context, view.logEndOffset());
-        // Must precede publishing the segment: a sync that sees it must also sync its name.
-        syncer.directoryChanged();
-        state.publish(view.rolled(next));
-        producers.prune(state.view());
+        if (view.logStartOffset() == view.logEndOffset() && !producers.entries().isEmpty()) {
+            producers.syncSnapshots(); // A start deletes the closed segment as soon as the next one exists.
+        }
+        var rolled = view.rolled(Segment.create(context, view.logEndOffset()));
+        try {
+            producers.prune(rolled);
+        } finally {
+            // Must precede publishing the segment: a sync that sees it must also sync its name.
+            syncer.directoryChanged();
+            state.publish(rolled);
+        }
     }
 }

@@ -76,13 +76,24 @@ final class LogProducers {
         table.forgetIdle(nowMillis, context.config().producerExpirationMillis());
     }
 
-    /// Writes a snapshot of the table at the log end, and the checksums of the transaction indexes.
+    /// Writes a snapshot of the table at the log end. The next sync makes it durable, and stores the checksums of the
+    /// transaction indexes.
     void snapshot(LogView view) throws IOException {
         // An empty log without producers needs no snapshot.
         if (view.sizeBytes() > 0 || !table.isEmpty()) {
-            snapshots.write(view.logEndOffset(), table);
+            snapshots.writeUnsynced(view.logEndOffset(), table);
         }
-        checksums.storeIfThereIsRoom(view);
+        checksums.storeLater(view);
+    }
+
+    /// Must be called before a segment becomes obsolete, because its batches then rebuild no snapshot (P2).
+    void syncSnapshots() throws IOException {
+        snapshots.sync();
+    }
+
+    /// The snapshot files that the next sync must cover. Any thread may use them.
+    UnsyncedFiles unsynced() {
+        return snapshots.unsynced();
     }
 
     void prune(LogView view) throws IOException {

@@ -286,6 +286,9 @@ final class LogRecovery {
                 : segmentOf(bases, scanMarkers.stream().reduce(syncedEnd, Math::min));
         var segments = segmentsBefore(bases, first);
         SegmentChain.check(segments, bases.get(first));
+        if (first > 0 && bases.get(first) == syncedEnd) {
+            snapshots.distrust(syncedEnd, bases.get(first - 1));
+        }
         var producers = producersAt(segments, bases.getFirst(), bases.get(first));
         UncleanStart.Result scanned;
         ProducerTable table;

@@ -254,6 +254,7 @@ final class LogRetention {
         var view = state.view();
         context.needOpenFiles(FILES);
         syncer.beforeWrite();
+        producers.syncSnapshots();
         OffsetFile.LOG_START.write(context.storage(), context.directory(), Math.max(offset, view.logStartOffset()));
         var epochs = view.epochs().from(new Offset(offset));
         if (!epochs.equals(view.epochs())) {

@@ -4,6 +4,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,8 @@ final class LogSyncer {
     private final LogContext context;
     private final LogState state;
     private final SyncedOffsetFile syncedOffsetFile;
+    private final UnsyncedFiles snapshots;
+    private final TransactionChecksums checksums;
 
     /// Counts new files in the directory. The owner increments it before it publishes a new segment.
     private final AtomicInteger directoryChanges = new AtomicInteger();
@@ -49,18 +52,18 @@ final class LogSyncer {
     private @Nullable JournalMember member;
 
     /// The log state that a pending sync of the file system or the journal will make durable.
-    record Covered(LogView view, int directoryChanges, long cuts, List<Segment> completed) {}
+    record Covered(LogView view, int directoryChanges, long cuts, List<Segment> completed, List<Path> snapshots) {}
 
-    /// @param cleanMarkerPresent whether there is a marker of a clean shutdown
-    /// @param clean whether recovery trusted the marker or found an empty log
-    LogSyncer(LogContext context, LogState state, long syncedOffset, boolean cleanMarkerPresent, boolean clean) {
+    LogSyncer(LogContext context, LogState state, LogRecovery.Recovered recovered) {
         this.context = context;
         this.state = state;
-        this.cleanMarkerPresent = cleanMarkerPresent;
-        this.endsCleanly = cleanMarkerPresent && clean;
+        this.snapshots = recovered.producers().unsynced();
+        this.checksums = recovered.producers().checksums();
+        this.cleanMarkerPresent = recovered.cleanMarkerPresent();
+        this.endsCleanly = cleanMarkerPresent && recovered.report().clean();
         // After an unclean shutdown the directory may be unsynced.
         this.directoryChanges.set(endsCleanly ? 0 : 1);
-        this.syncedOffset = syncedOffset;
+        this.syncedOffset = recovered.syncedOffset();
         this.syncedOffsetFile = new SyncedOffsetFile(context.storage(), context.directory());
     }
 
@@ -161,6 +164,7 @@ final class LogSyncer {
             syncedOffsetFile.open();
             // The state is captured before the sync, so later writes are left to the next one.
             var changes = directoryChanges.get();
+            checksums.storeDue();
             var completed = new ArrayList<Segment>();
             for (var i = firstToSync(view); i < view.segmentCount(); i++) {
                 if (view.segment(i).isCompleted()) {
@@ -168,7 +172,7 @@ final class LogSyncer {
                 }
             }
             underWay.incrementAndGet();
-            return Optional.of(new Covered(view, changes, cuts, completed));
+            return Optional.of(new Covered(view, changes, cuts, completed, snapshots.all()));
         } catch (IOException e) {
             throw state.failed(e);
         }
@@ -187,6 +191,7 @@ final class LogSyncer {
             for (var segment : covered.completed()) {
                 segment.syncedWithOthers();
             }
+            snapshots.synced(covered.snapshots());
             directoryChangesSynced = Math.max(directoryChangesSynced, covered.directoryChanges());
             var rises = covered.view().logEndOffset() > syncedOffset;
             filesSynced(covered.view());
@@ -255,7 +260,7 @@ final class LogSyncer {
             return Optional.empty();
         }
         var view = state.view();
-        var covered = Optional.of(new Covered(view, directoryChangesSynced, cuts, List.of()));
+        var covered = Optional.of(new Covered(view, directoryChangesSynced, cuts, List.of(), List.of()));
         if (isDurable(view)) {
             return covered;
         }
@@ -343,10 +348,13 @@ final class LogSyncer {
         }
         // Read before the sync: a segment that is created meanwhile is synced next time.
         var changes = directoryChanges.get();
-        if (changes != directoryChangesSynced) {
+        checksums.storeDue();
+        var files = snapshots.sync();
+        if (changes != directoryChangesSynced || !files.isEmpty()) {
             syncedOffsetFile.open();
             context.storage().syncDirectory(context.directory());
             syncedOffsetFile.sync();
+            snapshots.synced(files);
             directoryChangesSynced = changes;
         }
     }

@@ -41,12 +41,7 @@ public final class PartitionLog implements AutoCloseable {
         this.context = context;
         this.recovery = recovered.report();
         this.state = new LogState(context.identity(), recovered.view());
-        this.syncer = new LogSyncer(
-                context,
-                state,
-                recovered.syncedOffset(),
-                recovered.cleanMarkerPresent(),
-                recovered.report().clean());
+        this.syncer = new LogSyncer(context, state, recovered);
         this.producers = recovered.producers();
         this.reader = new LogReader(context, state);
         this.appender = new LogAppender(context, state, syncer, producers);

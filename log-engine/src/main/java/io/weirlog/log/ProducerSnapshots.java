@@ -6,12 +6,14 @@ import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /// The records of those producers still exist if the log is tiered (P2), so such a log writes each snapshot twice.
 ///
 /// A file beside a snapshot holds its [EarlierBatches]. Without it, [RepeatedBatches] has to search the log.
+///
+/// A roll leaves its snapshot to the log's next sync. So the snapshots before the synced offset are durable, and so is
+/// the one of the first segment. Recovery deletes those after the synced offset, and calls [#distrust] for one at it.
 final class ProducerSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
 
@@ -30,16 +35,18 @@ final class ProducerSnapshots {
     private static final int BYTES_MAX = 64 << 20;
 
     private final LogContext context;
+    private final UnsyncedFiles unsynced;
     private final TreeSet<Long> offsets = new TreeSet<>();
 
     private final Set<Long> copied = new HashSet<>();
-    /// The offsets that have a file of earlier batches. Such a file outlives its snapshot until the next one has synced
-    /// the directory. A crash could otherwise bring the snapshot back alone.
+    /// The offsets that have a file of earlier batches. Such a file outlives its snapshot until the directory has been
+    /// synced. A crash could otherwise bring the snapshot back alone.
     private final Set<Long> withEarlier = new TreeSet<>();
 
     /// @param names the names of the files in the log's directory
     ProducerSnapshots(LogContext context, List<String> names) {
         this.context = context;
+        this.unsynced = new UnsyncedFiles(context.storage());
         for (var name : names) {
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT).ifPresent(offsets::add);
             LogFileNames.baseOffset(name, LogFileNames.SNAPSHOT_COPY).ifPresent(copied::add);
@@ -104,62 +111,112 @@ final class ProducerSnapshots {
         }
     }
 
-    /// Writes a snapshot unless one exists at the offset. Durable on return (L7).
-    void write(long offset, ProducerTable table) throws IOException {
-        if (!offsets.contains(offset)) {
-            var entries = table.entries();
-            var bytes = ProducerSnapshot.encode(entries);
-            var file = context.segmentFile(offset, LogFileNames.SNAPSHOT);
-            try {
-                writeEarlier(offset, entries);
-                SmallFiles.replace(context.storage(), file, bytes.duplicate());
-            } catch (IOException e) {
-                if (!DiskFull.isCauseOf(e) || !hasEarlier(offset)) {
-                    throw e;
-                }
-                // Free space for the snapshot: retention needs it to roll the log, and so to free more.
-                removeEarlier(offset);
-                SmallFiles.replace(context.storage(), file, bytes.duplicate());
-            }
-            offsets.add(offset);
-            removeEarlierIf(each -> !offsets.contains(each));
-            if (context.config().localRetention().isPresent() && !table.isEmpty()) {
-                writeCopy(offset, bytes);
-            }
+    UnsyncedFiles unsynced() {
+        return unsynced;
+    }
+
+    /// Makes all snapshots durable.
+    void sync() throws IOException {
+        var files = unsynced.sync();
+        if (!files.isEmpty()) {
+            context.storage().syncDirectory(context.directory());
+            unsynced.synced(files);
         }
     }
 
-    /// Does not sync the directory, because the snapshot is written next and syncs it.
+    /// Handles a snapshot that may never have been synced. One that may have lost its earlier batches is deleted, if
+    /// the previous segment can rebuild it. Any other is left to the next sync.
+    void distrust(long offset, long previousBase) throws IOException {
+        var entries = newest(offset, offset).map(Found::entries).orElse(List.of());
+        if (!entries.isEmpty()
+                && entries.stream().allMatch(entry -> entry.earlier().isEmpty())
+                && (previousBase == 0 || newest(previousBase, previousBase).isPresent())) {
+            removeIf(each -> each == offset);
+            return;
+        }
+        Stream.of(LogFileNames.EARLIER_BATCHES, LogFileNames.SNAPSHOT, LogFileNames.SNAPSHOT_COPY)
+                .map(suffix -> context.segmentFile(offset, suffix))
+                .filter(context.storage()::exists)
+                .forEach(unsynced::add);
+    }
+
+    /// Writes a snapshot unless one exists at the offset. A new one is durable on return (L7).
+    void write(long offset, ProducerTable table) throws IOException {
+        if (!offsets.contains(offset)) {
+            writeFiles(offset, table, (file, bytes) -> {
+                var earlier = unsynced.sync();
+                SmallFiles.replace(context.storage(), file, bytes);
+                unsynced.synced(earlier);
+            });
+            sync();
+            removeEarlierIf(each -> !offsets.contains(each));
+        }
+    }
+
+    /// Works like [#write], but leaves the files to the next sync. Their checksums reveal a torn write.
+    void writeUnsynced(long offset, ProducerTable table) throws IOException {
+        if (!offsets.contains(offset)) {
+            if (unsynced.all().isEmpty()) {
+                removeEarlierIf(each -> !offsets.contains(each));
+            }
+            writeFiles(offset, table, this::writeFile);
+        }
+    }
+
+    @FunctionalInterface
+    private interface FileWriter {
+        void write(Path file, ByteBuffer bytes) throws IOException;
+    }
+
+    private void writeFiles(long offset, ProducerTable table, FileWriter snapshotWriter) throws IOException {
+        var entries = table.entries();
+        var bytes = ProducerSnapshot.encode(entries);
+        var file = context.segmentFile(offset, LogFileNames.SNAPSHOT);
+        try {
+            writeEarlier(offset, entries);
+            snapshotWriter.write(file, bytes.duplicate());
+        } catch (IOException e) {
+            if (!DiskFull.isCauseOf(e) || !hasEarlier(offset)) {
+                throw e;
+            }
+            // Free space for the snapshot: retention needs it to roll the log, and so to free more.
+            removeEarlier(offset);
+            snapshotWriter.write(file, bytes.duplicate());
+        }
+        offsets.add(offset);
+        if (context.config().localRetention().isPresent() && !table.isEmpty()) {
+            writeCopy(offset, bytes);
+        }
+    }
+
     private void writeEarlier(long offset, List<Entry> entries) throws IOException {
         removeEarlier(offset);
         var bytes = EarlierBatches.encode(entries);
         if (bytes.isPresent()) {
             withEarlier.add(offset);
-            writeSynced(offset, LogFileNames.EARLIER_BATCHES, bytes.get());
+            writeFile(context.segmentFile(offset, LogFileNames.EARLIER_BATCHES), bytes.get());
         }
     }
 
     private void removeEarlier(long offset) throws IOException {
         if (hasEarlier(offset)) {
-            context.storage().delete(context.segmentFile(offset, LogFileNames.EARLIER_BATCHES));
+            unsynced.delete(context.segmentFile(offset, LogFileNames.EARLIER_BATCHES));
             withEarlier.remove(offset);
         }
     }
 
-    private void writeSynced(long offset, String suffix, ByteBuffer bytes) throws IOException {
-        var file = context.segmentFile(offset, suffix);
+    private void writeFile(Path file, ByteBuffer bytes) throws IOException {
         try (var out = context.storage().openForWrite(file)) {
             out.write(0, bytes);
-            context.storage().syncSmall(file, out);
         }
+        unsynced.add(file);
     }
 
     /// Skips the copy on a full disk, because retention must be able to roll the log to free space.
     private void writeCopy(long offset, ByteBuffer bytes) throws IOException {
         copied.add(offset);
         try {
-            writeSynced(offset, LogFileNames.SNAPSHOT_COPY, bytes);
-            context.storage().syncDirectory(context.directory());
+            writeFile(context.segmentFile(offset, LogFileNames.SNAPSHOT_COPY), bytes);
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
@@ -169,7 +226,7 @@ final class ProducerSnapshots {
 
     private void removeCopy(long offset) throws IOException {
         if (copied.contains(offset)) {
-            context.storage().delete(context.segmentFile(offset, LogFileNames.SNAPSHOT_COPY));
+            unsynced.delete(context.segmentFile(offset, LogFileNames.SNAPSHOT_COPY));
             copied.remove(offset);
         }
     }
@@ -208,7 +265,7 @@ final class ProducerSnapshots {
             var offset = each.next();
             if (unwanted.test(offset)) {
                 removeCopy(offset);
-                context.storage().delete(context.segmentFile(offset, LogFileNames.SNAPSHOT));
+                unsynced.delete(context.segmentFile(offset, LogFileNames.SNAPSHOT));
                 each.remove();
             }
         }

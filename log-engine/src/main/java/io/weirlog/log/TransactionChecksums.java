@@ -7,12 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// `synced-offset.deleted`: a checksum of each transaction index. The public layout of an index has none, and a
 /// lost index looks like a segment without aborts: aborted records would be read as committed (P3).
-/// Used by the owner only.
+/// Only the owner may use it, except for [#storeDue].
 ///
 /// ```
 /// 0                   version
@@ -29,7 +31,9 @@ final class TransactionChecksums {
     /// The expected checksum of each index, by base offset. Recovery fills it.
     private final TreeMap<Long, Long> current = new TreeMap<>();
     /// The checksums that are in the file.
-    private Map<Long, Long> stored = Map.of();
+    private volatile Map<Long, Long> stored = Map.of();
+    /// The checksums that the file is to get.
+    private final AtomicReference<@Nullable Map<Long, Long>> due = new AtomicReference<>();
 
     TransactionChecksums(LogContext context) {
         this.context = context;
@@ -72,22 +76,38 @@ final class TransactionChecksums {
     /// Replaces the file if it is outdated (L7). A log without aborts never gets one. A full disk postpones
     /// this to the next call.
     void storeIfThereIsRoom(LogView view) throws IOException {
+        storeLater(view);
+        storeDue();
+    }
+
+    /// Leaves the current checksums to the next [#storeDue].
+    void storeLater(LogView view) {
         forget(0, view.segment(0).baseOffset());
-        if (current.equals(stored)) {
-            return;
+        due.set(new TreeMap<>(current));
+    }
+
+    /// Holds the lock, because both the owner and a sync thread may replace the file.
+    synchronized void storeDue() throws IOException {
+        var checksums = due.get();
+        if (checksums != null && !checksums.equals(stored)) {
+            store(checksums);
         }
+        due.compareAndSet(checksums, null);
+    }
+
+    private void store(Map<Long, Long> checksums) throws IOException {
         var text = new StringBuilder(VERSION + "\n");
-        current.forEach((base, checksum) -> text.append(base + " " + checksum + "\n"));
+        checksums.forEach((base, checksum) -> text.append(base + " " + checksum + "\n"));
         var file = context.file(LogFileNames.TRANSACTION_CHECKSUMS);
         try {
             SmallFiles.replace(context.storage(), file, text.toString());
-            stored = Map.copyOf(current);
+            stored = checksums;
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
             }
             context.storage().delete(SmallFiles.temporary(file));
-            if (!current.entrySet().containsAll(stored.entrySet())) {
+            if (!checksums.entrySet().containsAll(stored.entrySet())) {
                 // An outdated checksum would make a start rewrite an index, and fail for lack of room.
                 context.storage().delete(file);
                 stored = Map.of();

@@ -67,6 +67,20 @@ final class CrashRun {
         return disk;
     }
 
+    /// A new log after some steps.
+    static CrashRun after(LogConfig config, Step... steps) throws Exception {
+        var run = new CrashRun(newDisk(0), config, 0);
+        run.start();
+        run.steps(steps);
+        return run;
+    }
+
+    void steps(Step... steps) throws Exception {
+        for (var step : steps) {
+            step.run(this);
+        }
+    }
+
     static PartitionLog open(FaultyStorage disk, LogConfig config) throws IOException {
         return PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, config);
     }

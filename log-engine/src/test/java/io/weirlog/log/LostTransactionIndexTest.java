@@ -347,6 +347,7 @@ class LostTransactionIndexTest {
             }
             disk.faults().calm();
             log.roll();
+            log.sync();
             assertTrue(disk.exists(CrashRun.DIRECTORY.resolve(LogFileNames.TRANSACTION_CHECKSUMS)));
         }
     }
@@ -361,6 +362,7 @@ class LostTransactionIndexTest {
         FaultyStorage crashed;
         try (var log = CrashRun.open(disk, config)) {
             writeSegmentToCompact(log);
+            log.sync();
             assertTrue(disk.exists(checksums));
             disk.faults().onBoundary(_ -> {
                 if (disk.exists(swap)) {

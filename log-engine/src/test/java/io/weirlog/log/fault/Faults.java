@@ -92,6 +92,11 @@ public final class Faults {
         return calls.getOrDefault(operation, 0);
     }
 
+    /// How many syncs of any kind there were.
+    public int syncs() {
+        return calls(Operation.SYNC) + calls(Operation.SYNC_DIRECTORY) + calls(Operation.SYNC_FILE_SYSTEM);
+    }
+
     /// Whether a call of this kind was ever made to fail.
     public boolean hasFailed(Operation operation) {
         return failed.contains(operation);
