@@ -41,14 +41,31 @@ final class CleanShutdownMarker {
     }
 
     static void write(Storage storage, Path directory, End end) throws IOException {
+        writeSegments(storage, directory, end);
+        SmallFiles.replace(storage, directory.resolve(LogFileNames.CLEAN_SHUTDOWN), text(end));
+    }
+
+    /// Writes the marker under its temporary name. The caller syncs it before [#install] (L7).
+    static void stage(Storage storage, Path directory, End end) throws IOException {
+        writeSegments(storage, directory, end);
+        SmallFiles.stage(storage, directory.resolve(LogFileNames.CLEAN_SHUTDOWN), text(end), false);
+    }
+
+    static void install(Storage storage, Path directory, End end) throws IOException {
+        SmallFiles.install(storage, directory.resolve(LogFileNames.CLEAN_SHUTDOWN), text(end));
+    }
+
+    private static String text(End end) {
+        return VERSION + "\n" + end.offset() + "\n" + end.activeBytes() + "\n";
+    }
+
+    private static void writeSegments(Storage storage, Path directory, End end) throws IOException {
         var segments = directory.resolve(LogFileNames.CLOSED_SEGMENTS);
         if (end.segments() > 1) {
             SmallFiles.writeUnsynced(storage, segments, VERSION + "\n" + end.segments() + "\n");
         } else {
             storage.delete(segments);
         }
-        var file = directory.resolve(LogFileNames.CLEAN_SHUTDOWN);
-        SmallFiles.replace(storage, file, VERSION + "\n" + end.offset() + "\n" + end.activeBytes() + "\n");
     }
 
     /// Empty if there is no marker or none that can be trusted; the log is then scanned.

@@ -60,11 +60,15 @@ final class LogState {
     }
 
     void checkWritable() throws LogPoisonedException {
+        checkNotPoisoned();
+        checkOpen();
+    }
+
+    void checkNotPoisoned() throws LogPoisonedException {
         var failure = firstFailure.get();
         if (failure != null) {
             throw poisoned(failure);
         }
-        checkOpen();
     }
 
     boolean isClosed() {

@@ -372,7 +372,7 @@ final class LogSyncer {
         }
     }
 
-    /// The last steps of a clean shutdown; the owner has completed the active segment's indexes.
+    /// Syncs all files at a clean shutdown, after the active segment's indexes were completed.
     synchronized void closeClean() throws IOException {
         var view = state.view();
         try {
@@ -384,18 +384,15 @@ final class LogSyncer {
             throw state.poisonBySync(e);
         }
         SegmentIndexes.sync(context, view.active().baseOffset());
-        filesSynced(view);
+        closeSynced();
+        syncedOffsetFile.sync();
+    }
+
+    /// Records at a clean shutdown that all files are durable. It leaves the synced offset's file unsynced.
+    synchronized void closeSynced() throws IOException {
+        filesSynced(state.view());
         leaveJournal(); // This becomes durable with the marker's deletion, before the next write (L4).
         syncedOffsetFile.write(syncedOffset);
-        syncedOffsetFile.sync();
-        CleanShutdownMarker.write(
-                context.storage(),
-                context.directory(),
-                new CleanShutdownMarker.End(
-                        view.logEndOffset(),
-                        view.activeBytes(),
-                        // Segments before the log start are deleted at the next opening.
-                        view.segmentCount() - view.segmentIndexOf(view.logStartOffset())));
     }
 
     /// Leaves the journal and closes the synced-offset file. Waits for a sync that holds the lock.

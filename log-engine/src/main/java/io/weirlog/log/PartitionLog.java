@@ -310,23 +310,14 @@ public final class PartitionLog implements AutoCloseable {
     /// Slices that are still open stay readable.
     @Override
     public void close() throws IOException {
-        if (!state.close()) {
-            return;
-        }
-        try {
-            if (!state.isPoisoned() && !syncer.endsCleanly()) {
-                var view = state.view();
-                view.active().finishIndexes(view.activeBytes());
-                producers.snapshot(view);
-                producers.prune(view);
-                view.active().trim(view.activeBytes());
-                syncer.closeClean();
-            }
-        } catch (InternalError e) {
-            throw new IOException("a mapped page of " + context.directory() + " cannot be read or written", e);
-        } finally {
-            release();
-        }
+        var shutdown = shutdown();
+        shutdown.begin();
+        shutdown.finishAlone();
+    }
+
+    /// Returns the steps of [#close], for a log that shares its syncs with others.
+    public LogShutdown shutdown() {
+        return new LogShutdown(context, state, syncer, producers);
     }
 
     /// Closes the log and deletes its directory, renamed first so that a crash leaves nothing that looks like a
@@ -337,20 +328,12 @@ public final class PartitionLog implements AutoCloseable {
         for (var i = 0; i < view.segmentCount(); i++) {
             view.segment(i).keepReaderOpen();
         }
-        release();
+        shutdown().release();
         var storage = context.storage();
         var aside = DeletedDirectory.of(context.directory());
         storage.rename(context.directory(), aside);
         storage.syncDirectory(SmallFiles.directoryOf(aside));
         DeletedDirectory.delete(storage, aside);
-    }
-
-    private void release() throws IOException {
-        syncer.release();
-        var view = state.view();
-        for (var i = 0; i < view.segmentCount(); i++) {
-            view.segment(i).leave();
-        }
     }
 
     /// Poisons the log (L6) because a mapped page could not be read or written. The log's methods handle this error

@@ -9,6 +9,7 @@ import static io.weirlog.log.CrashRun.followTransaction;
 import static io.weirlog.log.CrashRun.kill;
 import static io.weirlog.log.CrashRun.produce;
 import static io.weirlog.log.CrashRun.reopen;
+import static io.weirlog.log.CrashRun.reopenShared;
 import static io.weirlog.log.CrashRun.roll;
 import static io.weirlog.log.CrashRun.sync;
 import static io.weirlog.log.CrashRun.syncJournaled;
@@ -102,6 +103,9 @@ class CrashPointTest {
                 List.of(epoch(0), produce(2, 300), end(ABORT), syncShared(), roll(), end(ABORT), syncShared(), kill()));
         scripts.put("epochs", List.of(epoch(0), epoch(1), append(1, 1, 50), epoch(2), append(1, 1, 50), epoch(3)));
         scripts.put("close", List.of(epoch(0), append(3, 1, 300), reopen(), append(2, 1, 300), reopen(), epoch(2)));
+        scripts.put(
+                "shared close",
+                journaled(produce(5, 300), end(ABORT), produce(1, 9), reopenShared(), roll(), reopenShared()));
         scripts.put("close empty", List.of(reopen(), reopen(), epoch(1), reopen(), roll(), append(1, 1, 9), reopen()));
         scripts.put("kill", List.of(epoch(0), append(5, 1, 300), kill(), append(2, 1, 300), sync(), kill(), reopen()));
         scripts.put("follow", List.of(follow(2, 0), follow(3, 2), sync(), follow(9, 1), reopen(), follow(1, 0)));

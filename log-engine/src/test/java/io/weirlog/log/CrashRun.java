@@ -282,8 +282,26 @@ final class CrashRun {
 
     /// A proper end, and the next start.
     static Step reopen() {
+        return reopenAfter(run -> run.log().close());
+    }
+
+    /// The same with syncs of the whole disk.
+    static Step reopenShared() {
+        return reopenAfter(run -> {
+            var shutdown = run.log().shutdown();
+            var fileSystem = run.disk.fileSystemSync(FOLDER).orElseThrow();
+            shutdown.begin();
+            fileSystem.sync();
+            shutdown.recordEnd();
+            fileSystem.sync();
+            shutdown.mark();
+            fileSystem.sync();
+        });
+    }
+
+    private static Step reopenAfter(Step close) {
         return run -> {
-            run.change(run.before.closed(), PartitionLog::close);
+            run.change(run.before.closed(), _ -> close.run(run));
             run.log = open(run.disk, run.config);
             assertTrue(run.log().recovery().clean(), "a closed log opens without a scan");
             run.checkAll();

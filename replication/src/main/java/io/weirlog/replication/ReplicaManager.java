@@ -37,6 +37,7 @@ import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.partition.RepairQueue;
 import io.weirlog.replication.partition.ReplicationStats;
 import io.weirlog.replication.scrub.Scrubber;
+import io.weirlog.replication.sync.DiskShutdown;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -440,10 +441,12 @@ public final class ReplicaManager implements AutoCloseable {
         disks.syncer.close();
         streamers.shutdown();
         loaders.shutdown();
+        var closing = new ArrayList<PartitionLog>();
         for (var log : released) {
             unclean |= !log.isDone(); // The log's owner has died or hangs.
-            log.getNow(Optional.empty()).ifPresent(logs.disposal()::close);
+            log.getNow(Optional.empty()).ifPresent(closing::add);
         }
+        unclean |= !DiskShutdown.closeAll(closing, disks.logStorage, execution);
         disks.syncer.closeJournals();
         disks.logStorage.close();
         hosted.clear();

@@ -44,21 +44,30 @@ public final class SmallFiles {
     /// new (L7). The copy is not synced, because elections and stops wait for thousands of replacements. A power
     /// failure or a full disk may leave the file without a copy, but never with the old copy.
     public static void replace(Storage storage, Path file, String content) throws IOException {
-        var bytes = content.getBytes(UTF_8);
+        stage(storage, file, content, true);
+        install(storage, file, content);
+        storage.syncDirectory(directoryOf(file));
+    }
+
+    /// Writes a text file's replacement under its temporary name.
+    public static void stage(Storage storage, Path file, String content, boolean syncs) throws IOException {
         // Repair the file first: the replacement overwrites its copy, and a crash may then prevent the rename.
         if (storage.exists(file) && storage.exists(temporary(file))) {
             mend(storage, file, false);
         }
-        write(storage, temporary(file), ByteBuffer.wrap(bytes), true);
+        write(storage, temporary(file), ByteBuffer.wrap(content.getBytes(UTF_8)), syncs);
+    }
+
+    /// Puts a staged and synced replacement in place. The caller syncs the directory.
+    public static void install(Storage storage, Path file, String content) throws IOException {
         storage.rename(temporary(file), file);
         try {
-            write(storage, temporary(file), copyOf(bytes), false);
+            copyUnsynced(storage, file, content);
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
             }
         }
-        storage.syncDirectory(directoryOf(file));
     }
 
     /// Replaces a file atomically and durably, without a copy. The content must have its own validation.

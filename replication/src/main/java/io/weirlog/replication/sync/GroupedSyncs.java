@@ -48,6 +48,12 @@ public final class GroupedSyncs extends ForwardingStorage implements Closeable {
         sync(directory, () -> storage().syncNew(directory, files));
     }
 
+    /// Makes everything in a data directory durable. Returns false if each file has to be synced by itself.
+    boolean syncFileSystem(Path folder) throws IOException {
+        var group = groups.get(folder);
+        return group != null && group.syncAll();
+    }
+
     private void sync(Path path, SyncGroup.Single single) throws IOException {
         if (!(Thread.currentThread() instanceof DiskWaitThread)) {
             single.sync();

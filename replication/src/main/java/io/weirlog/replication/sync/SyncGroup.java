@@ -70,6 +70,21 @@ final class SyncGroup implements Closeable {
         }
     }
 
+    /// Makes the shared call at once. Returns false if sharing has stopped, or if a running call could take the error.
+    boolean syncAll() throws IOException {
+        lock.lock();
+        try {
+            if (broken || underWay > 0) {
+                return false;
+            }
+            underWay = 1;
+        } finally {
+            lock.unlock();
+        }
+        syncForAll(new Waiter());
+        return true;
+    }
+
     private Part takePart(Waiter own) {
         lock.lock();
         try {
