@@ -167,6 +167,7 @@ public final class DamagedLog implements AutoCloseable {
     }
 
     private void removeSnapshotsBefore(long offset) throws IOException {
+        new RecoveryPoints(context).delete(); // They hold the same producers.
         new ProducerSnapshots(context, context.storage().list(context.directory())).removeBefore(offset);
         context.storage().syncDirectory(context.directory());
     }

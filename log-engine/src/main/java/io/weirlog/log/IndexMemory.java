@@ -3,6 +3,8 @@ package io.weirlog.log;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.TimeUnit;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 
 /// The memory of an index, which grows with its entries. Mapping the maximum size at once is costly even while it is
 /// empty: the kernel backs the first store with pages of up to 2 MiB.
@@ -52,6 +54,10 @@ final class IndexMemory {
             cachedUntilNanos = System.nanoTime() + TRUSTED_NANOS;
         }
         return cached;
+    }
+
+    ByteBuffer copy(long from, long to) {
+        return ByteBuffer.wrap(memory.asSlice(from, to - from).toArray(ValueLayout.JAVA_BYTE));
     }
 
     /// Returns the memory, grown if necessary to hold `end` bytes.

@@ -129,7 +129,9 @@ public final class JournalReplay {
     /// The offset must outlast the journal. Otherwise a second power failure makes damage look like a torn write.
     private static void raiseSyncedOffset(Storage storage, Path directory, long offset, boolean syncs) {
         try (var file = new SyncedOffsetFile(storage, directory)) {
-            if (offset > 0 && offset > SyncedOffsetFile.read(storage, directory).orElse(0L)) {
+            long noted = offset > 0 ? SyncedOffsetFile.read(storage, directory).orElse(0L) : 0;
+            if (offset > noted) {
+                new RecoveryPoints(storage, directory).keepUpTo(noted);
                 file.write(offset);
             }
             // A process that was killed may have written the offset without a sync.

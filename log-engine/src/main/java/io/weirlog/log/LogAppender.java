@@ -24,6 +24,7 @@ final class LogAppender {
     private final LogState state;
     private final LogSyncer syncer;
     private final LogProducers producers;
+    private final RecoveryPointWriter points;
     /// Loaded on first use, so that an idle log is never read.
     private @Nullable OptionalLong activeFirstTimestampMillis;
 
@@ -35,6 +36,11 @@ final class LogAppender {
         this.state = state;
         this.syncer = syncer;
         this.producers = producers;
+        this.points = new RecoveryPointWriter(context, producers);
+    }
+
+    RecoveryPointWriter points() {
+        return points;
     }
 
     private OptionalLong firstTimestamp(LogView view) throws IOException {
@@ -113,8 +119,7 @@ final class LogAppender {
                 }
                 takeProducer(at);
             }
-            writeGroup();
-            producers.forgetSurplus();
+            endAppend();
         } catch (IOException e) {
             throw failedAppend(e);
         } catch (InternalError e) {
@@ -147,8 +152,7 @@ final class LogAppender {
                 takeProducer(addPending(batch, header.nextOffset()));
                 bytes.position(bytes.position() + sizeBytes);
             }
-            writeGroup();
-            producers.forgetSurplus();
+            endAppend();
         } catch (IOException e) {
             throw failedAppend(e);
         } catch (InternalError e) {
@@ -275,6 +279,16 @@ final class LogAppender {
         }
         pendingEndOffset = endOffset;
         return pending.add(batch);
+    }
+
+    private void endAppend() throws IOException {
+        var lastBytes =
+                pending.isEmpty() ? 0 : pending.header(pending.count() - 1).sizeBytes();
+        writeGroup();
+        producers.forgetSurplus();
+        if (lastBytes > 0) {
+            points.appended(state.view(), state.view().activeBytes() - lastBytes);
+        }
     }
 
     /// Writes the pending batches, indexes them and publishes them to readers, in this order.

@@ -37,6 +37,9 @@ final class LogFileNames {
     /// See [TransactionChecksums]. Older versions delete this file as a leftover.
     static final String TRANSACTION_CHECKSUMS = SYNCED_OFFSET + DELETED;
 
+    /// See [RecoveryPoints]. Older versions delete this file as a leftover.
+    static final String RECOVERY_POINTS = SYNCED_OFFSET + CLEANED;
+
     /// See [RepairPatch]. Worthless after a crash; its name makes every version delete it as a left-over.
     static final String REPAIR_PATCH = METADATA + CLEANED;
 
@@ -133,6 +136,7 @@ final class LogFileNames {
                 || baseOffset(name, SCAN).isPresent()
                 || TEXT_FILES.contains(name)
                 || name.equals(SYNCED_OFFSET)
+                || name.equals(RECOVERY_POINTS)
                 || name.equals(CLOSED_SEGMENTS);
     }
 }

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 /// | nothing, or what a crash has left of making a log | an empty log is made ([NewLog]) |
 /// | the marker of a clean shutdown, and a log that ends where it says | nothing is scanned |
 /// | anything else | every batch from the segment of the synced offset on is checked, its indexes are made anew |
+/// | [RecoveryPoints] too | the check begins at the last one up to the synced offset |
 /// | a [ScanMarker] too | the check begins at its segment |
 /// | damage at or above the synced offset | that is a torn end: cut, durably (L2, L5) |
 /// | a [WrongBit] there, if the [LogHints] ask for it | [LogOpenFailure.DamagedEnd]: nothing is cut |
@@ -220,6 +221,7 @@ final class LogRecovery {
         try {
             // Created now, so that the first sync, perhaps shared with a thousand new logs, need not wait for it.
             SyncedOffsetFile.create(storage, context.directory());
+            new RecoveryPoints(context).delete();
             storage.syncDirectory(context.directory());
             snapshots.removeAfter(-1);
         } catch (IOException e) {
@@ -231,7 +233,7 @@ final class LogRecovery {
 
     private Recovered empty(LogView view) {
         opened.add(view.active());
-        return new Recovered(view, producers(new ProducerTable()), 0, false, report(true, 0, 0, ""));
+        return new Recovered(view, producers(new ProducerTable()), 0, false, cleanReport());
     }
 
     /// Opens the log without a scan. Returns empty if the log does not match the clean-shutdown marker. Opens only the
@@ -258,7 +260,7 @@ final class LogRecovery {
         var table = LogProducers.tableAt(snapshots, parts, bases.getFirst(), marked.offset());
         new TransactionIndexRepair(context, snapshots, checksums).mend(parts, transactionIndexes);
         checksums.storeIfThereIsRoom(view);
-        return Optional.of(new Recovered(view, producers(table), marked.offset(), true, report(true, 0, 0, "")));
+        return Optional.of(new Recovered(view, producers(table), marked.offset(), true, cleanReport()));
     }
 
     /// Returns a lower bound of the durable end. If the synced-offset file is damaged, all segments but the last count
@@ -289,11 +291,13 @@ final class LogRecovery {
         if (first > 0 && bases.get(first) == syncedEnd) {
             snapshots.distrust(syncedEnd, bases.get(first - 1));
         }
+        var skippable = skippable(bases.get(first), syncedEnd, knownEpochs);
         var producers = producersAt(segments, bases.getFirst(), bases.get(first));
         UncleanStart.Result scanned;
         ProducerTable table;
         try {
-            scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers).recover(hints);
+            scanned = new UncleanStart(context, bases, first, syncedEnd, knownEpochs, producers)
+                    .recover(hints, skippable);
             opened.addAll(scanned.segments());
             table = producers.finish();
         } finally {
@@ -326,7 +330,27 @@ final class LogRecovery {
                 producers(table),
                 syncedEnd,
                 storage.exists(context.file(LogFileNames.CLEAN_SHUTDOWN)),
-                report(false, scanned.scannedBytes(), scanned.cutBytes(), scanned.cutReason()));
+                new RecoveryReport(
+                        false,
+                        scanned.skipped(),
+                        scanned.scannedBytes(),
+                        scanned.cutBytes(),
+                        scanned.cutReason(),
+                        List.copyOf(foreignFiles)));
+    }
+
+    /// Uses the recovery points only after a plain crash. Any sign of damage asks for the whole segment.
+    private Optional<RecoveryPoints.Prefix> skippable(long base, long syncedEnd, Optional<EpochHistory> epochs)
+            throws IOException {
+        var points = new RecoveryPoints(context);
+        if (epochs.isEmpty()
+                || !scanMarkers.isEmpty()
+                || hints.prefix() == LogHints.Prefix.WRITTEN
+                || storage.exists(context.file(LogFileNames.CLEAN_SHUTDOWN))) {
+            points.deleteBefore(Long.MAX_VALUE);
+            return Optional.empty();
+        }
+        return points.recover(base, syncedEnd, epochs.get());
     }
 
     /// Returns the producer state at the start of the scan. Later snapshots are deleted, because the log may have lost
@@ -377,7 +401,7 @@ final class LogRecovery {
         return LogView.of(segments.toArray(new Segment[0]), endOffset, activeBytes, epochs);
     }
 
-    private RecoveryReport report(boolean clean, long scannedBytes, long cutBytes, String cutReason) {
-        return new RecoveryReport(clean, scannedBytes, cutBytes, cutReason, List.copyOf(foreignFiles));
+    private RecoveryReport cleanReport() {
+        return new RecoveryReport(true, Optional.empty(), 0, 0, "", List.copyOf(foreignFiles));
     }
 }

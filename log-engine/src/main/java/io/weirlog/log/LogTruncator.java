@@ -206,6 +206,7 @@ final class LogTruncator {
     private void cut(Cut cut, long syncedOffsetMax, EpochHistory epochs) throws IOException {
         syncer.exclusively(() -> {
             syncer.lowerTo(syncedOffsetMax);
+            new RecoveryPoints(context).delete(); // Durable with the cut, before the next append (L11).
             if (!epochs.equals(state.view().epochs())) {
                 EpochFile.write(context.storage(), context.directory(), epochs);
             }

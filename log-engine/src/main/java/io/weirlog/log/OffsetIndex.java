@@ -4,6 +4,7 @@ import io.weirlog.common.Bisection;
 import io.weirlog.common.Invariant;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /// A sparse index from offsets to batch positions in a segment, in the public layout of `.index`:
@@ -48,6 +49,11 @@ final class OffsetIndex {
         return entries;
     }
 
+    /// Copies all entries but the first `count`.
+    ByteBuffer entriesAfter(int count) {
+        return memory.copy((long) count * ENTRY_BYTES, (long) entries * ENTRY_BYTES);
+    }
+
     /// Allocates the memory for the next entry, so that appending it cannot fail.
     void makeRoom() throws IOException {
         memory.upTo((entries + 1L) * ENTRY_BYTES);
@@ -60,6 +66,11 @@ final class OffsetIndex {
     /// Whether all entries are of batches that end before this offset.
     boolean endsBefore(long offset) {
         return lastRelativeOffset < offset - baseOffset;
+    }
+
+    /// Returns the position in the last entry, or −1. Owner thread only.
+    int lastPosition() {
+        return lastPosition;
     }
 
     /// @param lastOffset the last offset of the batch at `position`

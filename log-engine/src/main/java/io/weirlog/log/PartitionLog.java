@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// One partition's log on disk: record batches in the public format, in segments with sparse indexes.
 ///
@@ -109,6 +110,11 @@ public final class PartitionLog implements AutoCloseable {
     /// only.
     public void reconfigure(LogConfig config) {
         context.reconfigure(config);
+    }
+
+    /// Lets the log save recovery points while the condition holds, which must not block. Owner thread only.
+    public void allowRecoveryPoints(BooleanSupplier condition) {
+        appender.points().allow(condition);
     }
 
     public Path directory() {

@@ -10,7 +10,7 @@ import java.util.List;
 /// of segments that retention has deleted.
 final class ScannedProducers {
     private final LogContext context;
-    private final ProducerTable table;
+    private ProducerTable table;
     private final ProducerSnapshots snapshots;
     private final TransactionChecksums checksums;
     private final List<TransactionIndex> indexes = new ArrayList<>();
@@ -41,9 +41,23 @@ final class ScannedProducers {
         var aborted = table.take(batch);
         table.forgetSurplus();
         if (aborted.isPresent()) {
-            indexes.getLast().append(aborted.get());
-            checksums.add(segmentBase, List.of(aborted.get()));
+            add(List.of(aborted.get()));
         }
+    }
+
+    /// Accounts for the part of the segment that the scan skips.
+    void skip(RecoveryPoints.Prefix prefix) throws IOException {
+        table = ProducerTable.of(prefix.producers());
+        for (var point : prefix.points()) {
+            add(point.aborted());
+        }
+    }
+
+    private void add(List<AbortedTransaction> aborted) throws IOException {
+        for (var entry : aborted) {
+            indexes.getLast().append(entry);
+        }
+        checksums.add(segmentBase, aborted);
     }
 
     /// Syncs the rebuilt files, so that the next recovery need not scan these segments again.

@@ -372,6 +372,11 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
                 : indexFiles.openToContinue(cleanEnd.sizeBytes(), cleanEnd.endOffset());
     }
 
+    /// Whether the indexes are known to differ from the batches.
+    boolean hasDoubtfulIndexes() {
+        return indexesDamaged || batchesDamaged;
+    }
+
     IndexFiles indexFiles() {
         return indexFiles;
     }

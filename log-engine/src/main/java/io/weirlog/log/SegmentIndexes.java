@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The two indexes of one segment. Lookups may come from any thread, all else from the one that owns the segment.
@@ -230,6 +231,27 @@ final class SegmentIndexes implements AutoCloseable {
             bytesSinceEntry = 0;
         }
         bytesSinceEntry += batch.sizeBytes();
+    }
+
+    IndexEntries entriesAfter(int offsetEntries, int timeEntries) {
+        return new IndexEntries(
+                maxTimestampMillis,
+                maxTimestampOffset,
+                offsets.entriesAfter(offsetEntries),
+                times.entriesAfter(timeEntries));
+    }
+
+    /// Accounts for the batches of recovery points. After a result of false the indexes can only be closed.
+    boolean restore(List<RecoveryPoint> points) throws IOException {
+        for (var point : points) {
+            if (!point.index().appendTo(offsets, times, point.range())) {
+                return false;
+            }
+            maxTimestampMillis = point.index().largestMillis();
+            maxTimestampOffset = point.index().largestOffset();
+            bytesSinceEntry = point.range().endPosition() - Math.max(0, offsets.lastPosition());
+        }
+        return true;
     }
 
     /// Allocates memory for an entry in each index. Returns false if a system limit or a full disk prevents that. The

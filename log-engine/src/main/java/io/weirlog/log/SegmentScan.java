@@ -59,7 +59,15 @@ final class SegmentScan {
         }
     }
 
-    Result scan(Storage storage, Path file, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
+    /// @param skipped the part that `indexes` already cover
+    Result scan(
+            Storage storage,
+            Path file,
+            long baseOffset,
+            Ends ends,
+            SegmentIndexes indexes,
+            Optional<RecoveryPoints.Prefix> skipped)
+            throws IOException {
         // This holds for compacted logs too: compaction leaves no gaps between segments.
         if (baseOffset != nextOffset) {
             return new Result(
@@ -76,16 +84,23 @@ final class SegmentScan {
                 nextOffset = baseOffset;
                 return new Result(0, Optional.empty());
             }
-            return scan(in.map(arena, sizeBytes).asByteBuffer(), baseOffset, ends, indexes);
+            var segment = in.map(arena, sizeBytes).asByteBuffer();
+            if (skipped.isPresent()) {
+                producers.skip(skipped.get());
+                nextOffset = skipped.get().last().endOffset();
+                return scan(segment, skipped.get().last().endPosition(), baseOffset, ends, indexes);
+            }
+            return scan(segment, 0, baseOffset, ends, indexes);
         } catch (InternalError e) {
             // The JVM throws this error if a mapped page cannot be read.
             throw new UnreadableLogException(file, 0, new IOException("a mapped page cannot be read", e));
         }
     }
 
-    private Result scan(ByteBuffer segment, long baseOffset, Ends ends, SegmentIndexes indexes) throws IOException {
+    private Result scan(ByteBuffer segment, int from, long baseOffset, Ends ends, SegmentIndexes indexes)
+            throws IOException {
         var end = segment.limit();
-        var at = 0;
+        var at = from;
         while (at < end) {
             var batch = RecordBatch.at(segment, at);
             var problem = problemOf(batch, end - at, baseOffset);

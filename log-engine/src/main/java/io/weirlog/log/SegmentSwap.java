@@ -105,6 +105,7 @@ final class SegmentSwap {
 
     static void moveFiles(LogContext context, List<Segment> old, SwapRange range) throws IOException {
         var storage = context.storage();
+        new RecoveryPoints(context).deleteBefore(range.endOffset());
         var swap = LogFileNames.swapFile(context.directory(), range);
         storage.rename(context.cleaned().segmentFile(range.baseOffset(), LogFileNames.LOG), swap);
         storage.syncDirectory(context.directory());

@@ -4,6 +4,7 @@ import io.weirlog.common.Bisection;
 import io.weirlog.common.Invariant;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /// A sparse index from a segment's largest timestamp so far to its offset, in the public layout of `.timeindex`
@@ -48,6 +49,11 @@ final class TimeIndex {
 
     int entries() {
         return entries;
+    }
+
+    /// Copies all entries but the first `count`.
+    ByteBuffer entriesAfter(int count) {
+        return memory.copy((long) count * ENTRY_BYTES, (long) entries * ENTRY_BYTES);
     }
 
     /// Allocates the memory for the next entry, so that appending it cannot fail.

@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.DiskFull;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ final class UncleanStart {
     private final SegmentScan scan;
     private final List<Scanned> good = new ArrayList<>();
     private final List<SegmentIndexes> created = new ArrayList<>();
+    private Optional<RecoveryPoints.Prefix> skipped = Optional.empty();
     private long scannedBytes;
     private long cutBytes;
     private String cutReason = "";
@@ -29,6 +31,7 @@ final class UncleanStart {
             int activeBytes,
             long endOffset,
             List<EpochHistory.Entry> epochs,
+            Optional<OffsetRange> skipped,
             long scannedBytes,
             long cutBytes,
             String cutReason) {}
@@ -51,7 +54,9 @@ final class UncleanStart {
         this.scan = new SegmentScan(context.offsetsMayHaveGaps(), knownEpochs, bases.get(first), epochs, producers);
     }
 
-    Result recover(LogHints hints) throws IOException {
+    /// @param skippable the part of the first segment that recovery points describe
+    Result recover(LogHints hints, Optional<RecoveryPoints.Prefix> skippable) throws IOException {
+        skipped = skippable;
         var finished = false;
         var segments = new ArrayList<Segment>();
         try {
@@ -71,6 +76,8 @@ final class UncleanStart {
                     good.getLast().validBytes(),
                     scan.nextOffset(),
                     epochs,
+                    skipped.map(prefix ->
+                            OffsetRange.of(bases.get(first), prefix.last().endOffset())),
                     scannedBytes,
                     cutBytes,
                     cutReason);
@@ -108,13 +115,14 @@ final class UncleanStart {
         for (var i = first; i < bases.size(); i++) {
             var base = bases.get(i);
             var file = context.segmentFile(base, LogFileNames.LOG);
-            scannedBytes += context.storage().sizeBytes(file);
-            var indexes = SegmentIndexes.create(context, base);
-            created.add(indexes);
+            var indexes = i == first ? firstIndexes() : emptyIndexes(base);
+            var prefix = i == first ? skipped : Optional.<RecoveryPoints.Prefix>empty();
+            scannedBytes += context.storage().sizeBytes(file)
+                    - prefix.map(part -> part.last().endPosition()).orElse(0);
             var ends = i + 1 < bases.size()
                     ? new SegmentScan.Ends(bases.get(i + 1), List.of())
                     : new SegmentScan.Ends(Long.MAX_VALUE, List.of(syncedEnd, watermark));
-            var outcome = scan.scan(context.storage(), file, base, ends, indexes);
+            var outcome = scan.scan(context.storage(), file, base, ends, indexes, prefix);
             // A segment that does not continue the log is dropped as a whole.
             var keep = i == first || base == scan.nextOffset() || outcome.validBytes() > 0;
             if (keep) {
@@ -146,6 +154,29 @@ final class UncleanStart {
             }
         }
         checkNothingSyncedIsLost(syncedEnd, bases.getLast(), good.getLast().validBytes(), "the log ends too early");
+    }
+
+    /// Restores the indexes of the skipped part. If that fails, nothing is skipped: a scan can do with sparser indexes.
+    private SegmentIndexes firstIndexes() throws IOException {
+        var indexes = emptyIndexes(bases.get(first));
+        try {
+            if (skipped.isEmpty() || indexes.restore(skipped.get().points())) {
+                return indexes;
+            }
+        } catch (IOException e) {
+            if (!DiskFull.isCauseOf(e)) {
+                throw e;
+            }
+        }
+        indexes.close();
+        skipped = Optional.empty();
+        return emptyIndexes(bases.get(first));
+    }
+
+    private SegmentIndexes emptyIndexes(long base) throws IOException {
+        var indexes = SegmentIndexes.create(context, base);
+        created.add(indexes);
+        return indexes;
     }
 
     /// Returns the end up to which a [DamagedLog] is repaired, and saves it as the synced offset. Without syncs, a torn

@@ -63,7 +63,13 @@ class BitFlipTest {
                         new ProducerSnapshots(context, List.of()),
                         new TransactionChecksums(context));
                 var outcome = new SegmentScan(false, epochs, 0, new ArrayList<>(), producers)
-                        .scan(disk, file, 0, new SegmentScan.Ends(Long.MAX_VALUE, List.of()), indexes);
+                        .scan(
+                                disk,
+                                file,
+                                0,
+                                new SegmentScan.Ends(Long.MAX_VALUE, List.of()),
+                                indexes,
+                                Optional.empty());
                 disk.flipBit(file, bit);
                 if (outcome.problem().isEmpty()) {
                     unnoticed.add(bit);

@@ -137,6 +137,20 @@ class CrashPointTest {
         scripts.put(
                 COMPACTED + " closed",
                 List.of(epoch(0), append(6, 1, 500), reopen(), clean(), append(1, 1, 10), roll(), kill(), clean()));
+        scripts.put(
+                "recovery points",
+                List.of(
+                        epoch(0),
+                        produce(3, 9),
+                        end(ABORT),
+                        produce(2, 9),
+                        syncShared(),
+                        produce(3, 9),
+                        sync(),
+                        kill(),
+                        truncate(2),
+                        produce(3, 40),
+                        sync()));
         scripts.putAll(journalScripts());
         return scripts;
     }

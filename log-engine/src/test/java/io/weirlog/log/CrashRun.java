@@ -82,7 +82,9 @@ final class CrashRun {
     }
 
     static PartitionLog open(FaultyStorage disk, LogConfig config) throws IOException {
-        return PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, config);
+        var log = PartitionLog.open(disk, DIRECTORY, TestLogs.IDENTITY, config);
+        log.allowRecoveryPoints(() -> true);
+        return log;
     }
 
     PartitionLog log() {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ final class LogOpener {
     private final LogDisposal disposal;
     private final DiskThreads threads;
     private final DelayedTasks later;
+    private final BooleanSupplier recoveryPointsAllowed;
 
     sealed interface Result {}
 
@@ -59,6 +61,7 @@ final class LogOpener {
         this.disposal = disposal;
         this.threads = threads;
         this.later = later;
+        this.recoveryPointsAllowed = disks::allowsRecoveryPoints;
     }
 
     /// Asks the host for its assignment at each step, because the metadata may change while a log is recovered.
@@ -138,6 +141,7 @@ final class LogOpener {
                 (task, delayMillis) -> deleteLater(directory, task, delayMillis),
                 shortLogs.hints(
                         directory, assignment, firstEpoch, host.diskFailures().formerLogEnd()));
+        log.allowRecoveryPoints(recoveryPointsAllowed);
         var found = log.recovery();
         if (!found.foreignFiles().isEmpty()) {
             LOG.warn("{}: ignoring files that do not belong to its log: {}", directory, found.foreignFiles());

@@ -55,6 +55,7 @@ public final class ReplicaDisks {
     private final DirectoryReports reports;
     private final HistoryMarks marks;
     private final ReplicaManagerConfig config;
+    private volatile BooleanSupplier recoveryPointsAllowed = () -> false;
 
     /// @param hosts a live view of all hosted partitions
     /// @param allGone called when the last data directory has failed
@@ -111,6 +112,15 @@ public final class ReplicaDisks {
         syncer.allowJournals(folder -> isSupported.getAsBoolean()
                 && config.room().mayResume(folder)
                 && config.room().mayWrite(folder, 2L * config.sync().journalBytes()));
+    }
+
+    /// @param isSupported whether the cluster's feature level has recovery points; must not block
+    public void allowRecoveryPoints(BooleanSupplier isSupported) {
+        recoveryPointsAllowed = isSupported;
+    }
+
+    boolean allowsRecoveryPoints() {
+        return recoveryPointsAllowed.getAsBoolean();
     }
 
     /// Returns the data directories, each with the reason why it is offline, if it is.

@@ -43,6 +43,7 @@ final class BugPatches {
             case EPOCH_NOT_PERSISTED -> List.of(new Patch.Skip("io.weirlog.log.PartitionLog", "beginEpoch"));
             case PRODUCERS_NOT_CUT -> List.of(new Patch.Skip("io.weirlog.log.LogProducers", "restoreAt"));
             case ONE_BATCH_IN_SNAPSHOT -> List.of(new Patch.Skip("io.weirlog.log.ProducerSnapshots", "writeEarlier"));
+            case SKIPPED_PRODUCERS_FORGOTTEN -> List.of(new Patch.Skip("io.weirlog.log.ScannedProducers", "skip"));
             case DROPPED_DELETES_NOT_NOTED -> List.of(new Patch.Skip("io.weirlog.log.DroppedDeletes", "noteUpTo"));
             case EPOCHS_NOTED_TOO_LATE ->
                 List.of(

@@ -89,6 +89,8 @@ final class BugSeeds {
                 plan.has(DEPOSED_LEADER) && needsAll(plan) && plan.has(Workload.IDEMPOTENT_WRITES);
             case ONE_BATCH_IN_SNAPSHOT ->
                 plan.has(Fault.CLEAN_RESTART) && plan.has(Workload.IDEMPOTENT_WRITES) && !plan.compacted();
+            case SKIPPED_PRODUCERS_FORGOTTEN ->
+                plan.has(Fault.KILL) && plan.has(Workload.IDEMPOTENT_WRITES) && syncs(plan);
             case ACKNOWLEDGED_IN_FORMER_EPOCH ->
                 plan.has(LATE_SHRINK) && plan.has(Fault.SUCCESSION) && plan.replicas() > 2;
             case JOIN_AT_STALE_WATERMARK, JOIN_WITHOUT_CATCHING_UP ->

@@ -108,6 +108,9 @@ public enum Feature {
 
     /// Fenced and draining brokers get replicas of new partitions if too few others are in service.
     REPLICAS_ON_ABSENT_BROKERS(4, "A topic that is created while a broker restarts gets all its replicas."),
+    /// Logs save recovery points (L11).
+    RECOVERY_POINTS(4, "A start after a crash reads only the newest part of each log, not its whole last segment."),
+
     /// A manifest of the archive may have gaps, which older versions cannot read.
     ARCHIVE_GAPS(4, "Archived records that the store has lost can be given up, without deleting the earlier ones."),
     /// The metadata keep the ids of the topics that were deleted last (M3).

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Scrubs one data directory on a timer of its own, so that a hung disk delays no other. Each run of the timer reads
-/// one chunk. Requested scrubs go before the recurring pass.
+/// one chunk. Requested scrubs go first, then the segments that recovery has skipped, then the recurring pass.
 final class DirectoryScrubber {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrubber.class);
     /// A small read costs a disk about as much as one of this size. So the rate also bounds the number of reads.
@@ -46,6 +46,7 @@ final class DirectoryScrubber {
 
     // Only the timer's thread uses these fields.
     private final Queue<Requested> requests = new ArrayDeque<>();
+    private final Queue<ReplicaScrub> skipped = new ArrayDeque<>();
     private ScrubConfig config;
     private Optional<ByteThrottle> passThrottle;
     private ByteThrottle requestThrottle;
@@ -89,8 +90,14 @@ final class DirectoryScrubber {
                 0);
     }
 
-    void wake() {
-        timer.schedule(() -> runIn(0), 0);
+    /// @param unread the parts of logs that recovery has skipped, at most one for each replica
+    void wake(List<ReplicaScrub> unread) {
+        timer.schedule(
+                () -> {
+                    skipped.addAll(unread);
+                    runIn(0);
+                },
+                0);
     }
 
     void request(List<PartitionHost> hosts, RequestedScrub scrub) {
@@ -146,7 +153,10 @@ final class DirectoryScrubber {
     private long step() {
         try {
             var requested = requests.peek();
-            return requested != null ? stepOfRequest(requested) : stepOfPass();
+            if (requested != null) {
+                return stepOfRequest(requested);
+            }
+            return skipped.isEmpty() ? stepOfPass() : stepOfSkipped();
         } catch (IOException e) {
             LOG.warn("the scrubber pauses: {}", e.toString());
             return RETRY_MILLIS;
@@ -163,6 +173,17 @@ final class DirectoryScrubber {
             case ReplicaScrub.Result.Ended(var isWhole) -> {
                 requests.remove();
                 requested.scrub().ended(requested.partition(), isWhole);
+                yield 0;
+            }
+        };
+    }
+
+    private long stepOfSkipped() throws IOException {
+        return switch (advance(skipped.element())) {
+            case ReplicaScrub.Result.Read(var step) -> pauseAfter(step, requestThrottle);
+            case ReplicaScrub.Result.Waits _ -> WAIT_MILLIS;
+            case ReplicaScrub.Result.Ended _ -> {
+                skipped.remove();
                 yield 0;
             }
         };

@@ -17,6 +17,7 @@ final class ReplicaScrub {
     private static final int WAITS_MAX = 300;
 
     private final PartitionHost host;
+    private final Optional<Offset> end;
     private Offset position;
     private @Nullable LogScrub scrub;
     private int waits;
@@ -32,6 +33,12 @@ final class ReplicaScrub {
     }
 
     ReplicaScrub(PartitionHost host, Offset from) {
+        this(host, from, Optional.empty());
+    }
+
+    /// @param end empty for the end of the log
+    ReplicaScrub(PartitionHost host, Offset from, Optional<Offset> end) {
+        this.end = end;
         this.host = host;
         this.position = from;
     }
@@ -51,7 +58,7 @@ final class ReplicaScrub {
         if (current == null || current.isLogClosed()) {
             var view = host.view();
             var begun = logOf(view)
-                    .map(log -> log.scrub(position, log.logEndOffset()))
+                    .map(log -> log.scrub(position, end.orElseGet(log::logEndOffset)))
                     .filter(one -> !one.isLogClosed());
             if (begun.isEmpty()) {
                 var isOut = view instanceof PartitionView.Failed || view instanceof PartitionView.Closed;

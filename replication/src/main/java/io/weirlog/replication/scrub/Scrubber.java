@@ -82,7 +82,7 @@ public final class Scrubber {
                                     && directories.problem(folder).isEmpty(),
                             damaged));
             scrubbers.put(folder, scrubber);
-            scrubber.wake();
+            scrubber.wake(partitionsAreOpen ? skippedIn(folder) : List.of());
         }
     }
 
@@ -94,7 +94,18 @@ public final class Scrubber {
 
     public synchronized void partitionsOpened() {
         partitionsAreOpen = true;
-        scrubbers.values().forEach(DirectoryScrubber::wake);
+        scrubbers.forEach((folder, scrubber) -> scrubber.wake(skippedIn(folder)));
+    }
+
+    /// A power failure can damage synced bytes on a disk that lies, so they are validated soon after the start.
+    private List<ReplicaScrub> skippedIn(Path folder) {
+        var scrubs = new ArrayList<ReplicaScrub>();
+        for (var host : hostsIn(folder, hosted.values())) {
+            host.soundLog()
+                    .flatMap(log -> log.recovery().skipped())
+                    .ifPresent(range -> scrubs.add(new ReplicaScrub(host, range.from(), Optional.of(range.to()))));
+        }
+        return scrubs;
     }
 
     private List<PartitionHost> hostsIn(Path folder, Collection<PartitionHost> hosts) {

@@ -53,6 +53,8 @@ public enum Bug {
     PRODUCERS_NOT_CUT,
     /// P2: after a restart a log knows only the last batch of each producer.
     ONE_BATCH_IN_SNAPSHOT,
+    /// P2: a start from a recovery point lacks the producers and aborts of the skipped batches.
+    SKIPPED_PRODUCERS_FORGOTTEN,
     /// C3: a replica that was away while tombstones were dropped goes on from where its log ended.
     DROPPED_DELETES_NOT_NOTED,
     /// R4: a copy of a compacted log notes epochs too late, and vouches for what was never committed.

@@ -125,6 +125,18 @@ class ScrubberTest {
     }
 
     @Test
+    void theSegmentThatRecoverySkippedIsReadAlsoWithoutPasses() throws Exception {
+        broker.partitions().disks().allowRecoveryPoints(() -> true);
+        broker.append();
+        broker.close();
+        Files.delete(folder.resolve("orders-0/clean-shutdown"));
+        flipLastBit(file(6, "log"));
+        restart(OFF);
+        await(() -> stats().damagedSegments() == 1);
+        assertEquals(file(6, "log"), read.getFirst());
+    }
+
+    @Test
     void aLaterPassFindsNewDamage() throws Exception {
         start(new ScrubConfig(FAST, Duration.ofMillis(10)));
         awaitPass();

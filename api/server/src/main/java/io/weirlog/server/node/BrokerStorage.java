@@ -137,6 +137,10 @@ final class BrokerStorage implements AutoCloseable {
                         () -> Feature.JOURNAL.isIn(metadata.feed().image().featureLevel()));
         partitions
                 .disks()
+                .allowRecoveryPoints(() ->
+                        Feature.RECOVERY_POINTS.isIn(metadata.feed().image().featureLevel()));
+        partitions
+                .disks()
                 .generations()
                 .begin(new MetadataGenerations(
                         self, epoch, devices.directoryIds(), metadata.client(), metadata.feed()::image));
