@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// is not counted. Thread-safe.
 public final class TopicTraffic {
     private final Map<TopicPartition, Counters> partitions = new ConcurrentHashMap<>();
+    private final LongAdder allBytesWritten = new LongAdder();
 
     private static final class Counters {
         private final LongAdder recordsWritten = new LongAdder();
@@ -37,6 +38,12 @@ public final class TopicTraffic {
         var counters = counters(id);
         counters.recordsWritten.add(records);
         counters.bytesWritten.add(bytes);
+        allBytesWritten.add(bytes);
+    }
+
+    /// Returns the bytes written to all partitions, including those that are gone.
+    public long bytesWritten() {
+        return allBytesWritten.sum();
     }
 
     public void read(TopicPartition id, long bytes) {

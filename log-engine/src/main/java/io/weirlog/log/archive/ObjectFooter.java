@@ -48,7 +48,11 @@ public record ObjectFooter(Offset start, Offset end, List<Block> blocks, List<Ab
 
     /// Returns the size of the footer alone.
     public int sizeBytes() {
-        return HEAD_BYTES + Math.multiplyExact(ENTRY_BYTES, blocks.size() + aborted.size()) + TAIL_BYTES;
+        return sizeBytes(blocks.size(), aborted.size());
+    }
+
+    static int sizeBytes(int blocks, int aborted) {
+        return HEAD_BYTES + Math.multiplyExact(ENTRY_BYTES, blocks + aborted) + TAIL_BYTES;
     }
 
     public long objectBytes() {

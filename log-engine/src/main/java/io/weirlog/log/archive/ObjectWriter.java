@@ -4,56 +4,50 @@ import io.weirlog.common.Invariant;
 import io.weirlog.common.Offset;
 import io.weirlog.log.AbortedTransaction;
 import io.weirlog.log.LogSlice;
-import io.weirlog.record.BatchFormat;
+import io.weirlog.log.OffsetRange;
+import io.weirlog.log.storage.IoAction;
+import io.weirlog.log.store.ObjectStore;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Makes one object of consecutive slices of a log, without a copy in memory or on disk. [#append] validates and
-/// indexes the batches, and [#open] reads them again. After an exception the writer can only be closed.
+/// Makes one object of consecutive slices of a log, without a copy in memory or on disk. Each pass over the object
+/// validates its batches. After an exception the writer can only be closed.
 public final class ObjectWriter implements AutoCloseable {
     public static final int BLOCK_BYTES = 4 << 20;
-
-    private static final int CHUNK_BYTES = 64 << 10;
 
     private final Offset start;
     private final int blockBytesTarget;
     private final List<LogSlice> slices = new ArrayList<>();
-    private final List<ObjectFooter.Block> blocks = new ArrayList<>();
-    private final CRC32C blockCrc = new CRC32C();
-    private int blockBytes;
-    private long firstMillis = BatchFormat.NO_TIMESTAMP;
-    private long latestMillis = BatchFormat.NO_TIMESTAMP;
     private long batchBytes;
-    private long nextOffset;
-    private int leaderEpoch = Integer.MIN_VALUE;
+    private int fullBlocks;
+    private int blockRoomBytes;
     private @Nullable ObjectFooter footer;
+    private @Nullable Damage damage;
+
+    private record Damage(OffsetRange offsets, MalformedBatchException cause) {}
 
     /// @param blockBytesTarget a block ends with the batch that reaches this size
     public ObjectWriter(Offset start, int blockBytesTarget) {
         this.start = start;
         this.blockBytesTarget = blockBytesTarget;
-        this.nextOffset = start.value();
+        this.blockRoomBytes = blockBytesTarget;
     }
 
-    /// Adds the next batches. The writer closes the slice, also after an exception.
-    ///
-    /// @throws MalformedBatchException if the log is damaged within the slice
-    public void append(LogSlice slice) throws IOException, MalformedBatchException {
+    /// Adds the next batches, without reading them. The writer closes the slice.
+    public void append(LogSlice slice) {
         slices.add(slice);
         Invariant.check(footer == null, "the object from %s is finished", start);
-        var batches = new Batches(slice);
-        var chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, slice.length()));
-        for (int at = 0; at < slice.length(); at += chunk.limit()) {
-            slice.copyTo(at, chunk.clear().limit(Math.min(chunk.capacity(), slice.length() - at)));
-            batches.accept(chunk.flip());
+        batchBytes += slice.length();
+        blockRoomBytes -= slice.length();
+        if (blockRoomBytes <= 0) {
+            fullBlocks++;
+            blockRoomBytes = blockBytesTarget;
         }
     }
 
@@ -62,86 +56,82 @@ public final class ObjectWriter implements AutoCloseable {
         return batchBytes;
     }
 
+    /// Returns the bytes that would end the current block.
+    public int blockRoomBytes() {
+        return blockRoomBytes;
+    }
+
+    /// Stores the object, which only the store reads. Each slice must have been one batch, or at most
+    /// [#blockRoomBytes]. Blocks then end with slices, so the footer's size is known beforehand.
+    ///
     /// @param end not before the end of the last batch
     /// @param aborted all aborted transactions that touch the object's offsets
-    public ObjectFooter finish(Offset end, List<AbortedTransaction> aborted) {
-        Invariant.check(end.value() >= nextOffset, "A1: an object ends at %s, its batches at %s", end, nextOffset);
-        if (blockBytes > 0) {
-            endBlock();
+    /// @throws MalformedBatchException if the log is damaged within [#damagedOffsets]; nothing is stored
+    public ArchivedObject put(ObjectStore store, String key, Offset end, List<AbortedTransaction> aborted)
+            throws IOException, MalformedBatchException {
+        var blocks = fullBlocks + (blockRoomBytes < blockBytesTarget ? 1 : 0);
+        var sizeBytes = batchBytes + ObjectFooter.sizeBytes(blocks, aborted.size());
+        var object = read(() -> store.put(key, new ObjectStore.Body(sizeBytes, () -> open(end, aborted))))
+                .describe(key);
+        Invariant.check(object.sizeBytes() == sizeBytes, "A1: %s was stored with %s bytes", object, sizeBytes);
+        return object;
+    }
+
+    /// Reads slices of any size, for a later [#open]. The parameters are those of [#put].
+    public ObjectFooter finish(Offset end, List<AbortedTransaction> aborted)
+            throws IOException, MalformedBatchException {
+        return read(() -> open(end, aborted).transferTo(OutputStream.nullOutputStream()));
+    }
+
+    private ObjectFooter read(IoAction reader) throws IOException, MalformedBatchException {
+        try {
+            reader.run();
+        } catch (IOException e) {
+            if (damage != null) {
+                throw damage.cause();
+            }
+            throw e;
         }
-        footer = new ObjectFooter(start, end, blocks, aborted);
-        return footer;
+        return Objects.requireNonNull(footer, "the object was not read to its end");
+    }
+
+    /// Returns the offsets of the slice that has caused a [MalformedBatchException].
+    public OffsetRange damagedOffsets() {
+        return Objects.requireNonNull(damage, "no batch is damaged").offsets();
     }
 
     /// Returns the bytes of the finished object, any number of times until the writer is closed. The stream fails
-    /// before the footer if the disk returns other bytes than [#append] has validated.
+    /// before the footer if the disk returns other bytes than in the first pass.
     public InputStream open() {
-        return new ObjectContent(slices, Objects.requireNonNull(footer, "the object is not finished"));
+        var first = Objects.requireNonNull(footer, "the object is not finished");
+        return open(first.end(), first.aborted());
     }
 
-    private void endBlock() {
-        blocks.add(new ObjectFooter.Block(
-                blocks.isEmpty() ? start : blocks.getLast().end(),
-                new Offset(nextOffset),
-                batchBytes - blockBytes,
-                blockBytes,
-                firstMillis,
-                latestMillis,
-                (int) blockCrc.getValue()));
-        blockCrc.reset();
-        blockBytes = 0;
-        firstMillis = BatchFormat.NO_TIMESTAMP;
-        latestMillis = BatchFormat.NO_TIMESTAMP;
+    private InputStream open(Offset end, List<AbortedTransaction> aborted) {
+        return new ObjectContent(start, blockBytesTarget, slices, new ObjectContent.Outcome() {
+            @Override
+            public ObjectFooter footerOf(List<ObjectFooter.Block> blocks) throws IOException {
+                var last = blocks.isEmpty() ? start : blocks.getLast().end();
+                Invariant.check(!end.isBefore(last), "A1: an object ends at %s, its batches at %s", end, last);
+                var found = new ObjectFooter(start, end, blocks, aborted);
+                if (footer != null && !footer.equals(found)) {
+                    throw new IOException("the log's bytes from offset " + start + " changed between two reads");
+                }
+                footer = found;
+                return found;
+            }
+
+            @Override
+            public void damaged(LogSlice slice, MalformedBatchException cause) {
+                var index = slices.indexOf(slice);
+                var from = index == 0 ? start : slices.get(index - 1).nextOffset();
+                damage = new Damage(new OffsetRange(from, slice.nextOffset()), cause);
+            }
+        });
     }
 
     @Override
     public void close() {
         slices.forEach(LogSlice::close);
-    }
-
-    private final class Batches extends BatchSplitter {
-        private final LogSlice slice;
-        private final CRC32C batchCrc = new CRC32C();
-
-        Batches(LogSlice slice) {
-            super(slice.length());
-            this.slice = slice;
-        }
-
-        /// A batch's CRC leaves out its base offset and its epoch, so only its neighbours reveal damage there.
-        @Override
-        protected void begin(RecordBatch header) throws MalformedBatchException {
-            if (header.baseOffset() < (batchBytes == 0 ? slice.baseOffset().value() : nextOffset)
-                    || header.nextOffset() <= nextOffset
-                    || header.nextOffset() > slice.nextOffset().value()
-                    || header.leaderEpoch() < leaderEpoch) {
-                throw new MalformedBatchException(header + " does not continue the log at offset " + nextOffset);
-            }
-            batchCrc.reset();
-        }
-
-        @Override
-        protected void piece(ByteBuffer bytes, boolean isHeader) {
-            blockCrc.update(bytes);
-            batchCrc.update(bytes.position(isHeader ? BatchFormat.ATTRIBUTES_AT : 0));
-        }
-
-        @Override
-        protected void end(RecordBatch header, int position) throws MalformedBatchException {
-            if (batchCrc.getValue() != header.crc()) {
-                throw new MalformedBatchException("the checksum of " + header + " is wrong");
-            }
-            if (header.recordCount() > 0) {
-                firstMillis = firstMillis < 0 ? header.firstTimestamp().orElse(firstMillis) : firstMillis;
-                latestMillis = Math.max(latestMillis, header.maxTimestamp());
-            }
-            nextOffset = header.nextOffset();
-            leaderEpoch = header.leaderEpoch();
-            batchBytes += header.sizeBytes();
-            blockBytes += header.sizeBytes();
-            if (blockBytes >= blockBytesTarget) {
-                endBlock();
-            }
-        }
     }
 }

@@ -21,6 +21,7 @@ public final class Faults {
     private Optional<Consumer<Operation>> boundaryListener = Optional.empty();
     private OptionalInt crashBoundary = OptionalInt.empty();
     private int boundaries;
+    private long readBytes;
     private boolean spared;
     private boolean crashed;
     private boolean ranOutOfRoom;
@@ -90,6 +91,15 @@ public final class Faults {
     /// How many calls of a kind there were, failed ones included.
     public int calls(Operation operation) {
         return calls.getOrDefault(operation, 0);
+    }
+
+    /// How many bytes were read, except through mappings.
+    public long readBytes() {
+        return readBytes;
+    }
+
+    void read(int bytes) {
+        readBytes += bytes;
     }
 
     /// How many syncs of any kind there were.

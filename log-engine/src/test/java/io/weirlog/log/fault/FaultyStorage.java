@@ -273,6 +273,7 @@ public final class FaultyStorage implements Storage {
             }
             synchronized (FaultyStorage.this) {
                 faults.before(Operation.READ);
+                faults.read(target.remaining());
                 if (position + target.remaining() > file.sizeBytes()) {
                     throw new EOFException(path + " ends before byte " + (position + target.remaining()));
                 }

@@ -1,6 +1,7 @@
 package io.weirlog.server.archive;
 
 import io.weirlog.common.ArchiveHead;
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.Futures;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
@@ -39,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -52,11 +54,14 @@ public final class ArchiveUploader {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveUploader.class);
 
     /// The uploader's dependencies, which must be thread-safe.
+    ///
+    /// @param appendedBytes all that clients have appended at this broker
     public record Ports(
             ObjectStore store,
             MetadataClient metadata,
             Supplier<MetadataImage> image,
             Function<TopicPartition, Optional<PartitionView>> views,
+            LongSupplier appendedBytes,
             ReplicationClock clock,
             RandomGenerator random) {
         Optional<PartitionView.Leading> leading(TopicPartition partition, LeaderEpoch epoch) {
@@ -84,6 +89,9 @@ public final class ArchiveUploader {
 
     private final UploadConfig config;
     private final Ports ports;
+    private final BrokerId self;
+    private final OwnTopics topics;
+    private final UploadPace pace;
     private final ArchiveVerifier verifier;
     private final Executor owner;
     private final Executor uploads;
@@ -91,8 +99,7 @@ public final class ArchiveUploader {
     private final SequencedSet<Led> waiting = new LinkedHashSet<>();
     private final Deque<Commit> commits = new ArrayDeque<>();
     private Map<TopicPartition, Led> led = Map.of();
-    private List<TopicImage> topics = List.of();
-    private long topicsIndex;
+    private long ledIndex;
     private int rounds;
     private boolean proposing;
     private volatile List<ArchiveLag> lags = List.of();
@@ -100,12 +107,20 @@ public final class ArchiveUploader {
     /// @param owner runs one task at a time
     /// @param uploads runs the steps that wait for the disk or the store
     public ArchiveUploader(
-            UploadConfig config, Ports ports, ArchiveVerifier verifier, Executor owner, Executor uploads) {
+            BrokerId self,
+            UploadConfig config,
+            Ports ports,
+            ArchiveVerifier verifier,
+            Executor owner,
+            Executor uploads) {
         this.verifier = verifier;
         this.config = config;
         this.ports = ports;
         this.owner = owner;
         this.uploads = uploads;
+        this.self = self;
+        this.topics = new OwnTopics(self);
+        this.pace = new UploadPace(config.roundBytes(), now().millis());
     }
 
     /// Returns the lag of each archived partition that this broker led at the last tick. Thread-safe.
@@ -149,25 +164,30 @@ public final class ArchiveUploader {
     /// Starts the work that is due. Runs on the owner thread.
     public void tick() {
         var image = ports.image().get();
-        image.archivePrefix().ifPresent(prefix -> findLed(image, prefix));
+        if (image.index() != ledIndex) {
+            ledIndex = image.index();
+            image.archivePrefix().ifPresent(prefix -> findLed(image, prefix));
+        }
         waiting.removeIf(one -> !isCurrent(one));
         commits.removeIf(commit -> !isCurrent(commit.led()));
         led.values().forEach(this::schedule);
+        lags = led.values().stream().flatMap(one -> lag(one, image).stream()).toList();
+        var backlogs = lags.stream().mapToLong(ArchiveLag::bytes).filter(bytes -> bytes >= config.roundBytes());
+        pace.measure(ports.appendedBytes().getAsLong(), backlogs.sum(), now().millis());
         startRounds();
         propose();
-        lags = led.values().stream().flatMap(one -> lag(one, image).stream()).toList();
     }
 
     private void findLed(MetadataImage image, String prefix) {
-        if (image.index() != topicsIndex) {
-            topicsIndex = image.index();
-            topics = image.topics().stream().filter(ArchiveUploader::isUploaded).toList();
-        }
         var topicsFolder = ArchiveKey.topicsFolder(prefix);
         var found = new LinkedHashMap<TopicPartition, Led>();
-        for (var topic : topics) {
+        for (var own : topics.in(image)) {
+            var topic = own.topic();
+            if (!isUploaded(topic)) {
+                continue;
+            }
             boolean compacted = TopicConfigs.effective(topic.configs()).isCompacted();
-            for (var partition : topic.partitions()) {
+            for (var partition : own.hosted()) {
                 var id = new TopicPartition(topic.id(), partition.partition());
                 var epoch = partition.leaderEpoch();
                 var known = led.get(id);
@@ -176,7 +196,7 @@ public final class ArchiveUploader {
                         && known.target().folder().startsWith(topicsFolder)
                         && known.target().compacted() == compacted) {
                     found.put(id, known);
-                } else if (ports.leading(id, epoch).isPresent()) {
+                } else if (partition.leader().equals(Optional.of(self))) {
                     var folder =
                             ArchiveKey.partitionFolder(prefix, topic.archive().id(), id.partition());
                     found.put(
@@ -229,24 +249,32 @@ public final class ArchiveUploader {
     }
 
     private void startRounds() {
-        while (rounds < config.roundsMax() && !waiting.isEmpty()) {
-            var one = waiting.removeFirst();
+        for (var queue = waiting.iterator(); rounds < config.roundsMax() && queue.hasNext(); ) {
+            var one = queue.next();
             // The head may have changed while the partition waited.
-            if (due(one).orElse(null) instanceof Due(UploadMachine.Round(var base), var facts)) {
-                one.machine().started(facts, now());
+            if (due(one).orElse(null) instanceof Due(UploadMachine.Round work, var facts)) {
+                var now = now();
+                if (pace.defers(rounds, now.millis()) && one.machine().mayWait(work, facts, now)) {
+                    continue;
+                }
+                one.machine().started(facts, now);
                 rounds++;
-                var round = new UploadRound(config, ports, one.target(), base);
-                Timers.tryExecute(uploads, () -> step(one, round));
+                var round = new UploadRound(config, ports, one.target(), work.base());
+                Timers.tryExecute(uploads, () -> step(one, round, now.millis()));
             }
+            queue.remove();
         }
     }
 
-    private void step(Led one, UploadRound round) {
+    private void step(Led one, UploadRound round, long beganMillis) {
         try {
             round.step()
                     .ifPresentOrElse(
-                            head -> endRound(() -> commit(one, head)),
-                            () -> Timers.tryExecute(uploads, () -> step(one, round)));
+                            head -> endRound(() -> {
+                                pace.roundEnded(beganMillis, now().millis());
+                                commit(one, head);
+                            }),
+                            () -> Timers.tryExecute(uploads, () -> step(one, round, beganMillis)));
         } catch (IOException e) {
             if (Loss.isCause(e)) {
                 verifier.readFailed(one.target().partition(), round.start());

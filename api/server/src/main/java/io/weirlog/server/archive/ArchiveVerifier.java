@@ -53,6 +53,7 @@ public final class ArchiveVerifier {
     private record Watched(ArchivedReplica replica, VerifyMachine machine) {}
 
     private final Setup setup;
+    private final OwnTopics topics;
     private final ArchiveUploader.Ports ports;
     private final Executor owner;
     private final Executor workers;
@@ -72,6 +73,7 @@ public final class ArchiveVerifier {
     /// @param workers runs [#threads] blocking tasks at once
     public ArchiveVerifier(Setup setup, ArchiveUploader.Ports ports, Executor owner, Executor workers) {
         this.setup = setup;
+        this.topics = new OwnTopics(setup.self());
         this.ports = ports;
         this.owner = task -> Timers.tryExecute(owner, task);
         this.workers = task -> Timers.tryExecute(workers, task);
@@ -151,7 +153,7 @@ public final class ArchiveVerifier {
             return;
         }
         var current = new LinkedHashMap<TopicPartition, Watched>();
-        image.topics().stream()
+        topics.in(image).stream()
                 .flatMap(topic ->
                         ArchivedReplica.of(setup.self(), image.archivePrefix().get(), topic))
                 .forEach(replica -> {

@@ -24,16 +24,16 @@ record ArchivedReplica(
         boolean compacted,
         boolean importing) {
     /// The followers of a compacted topic are left out: they neither rely on its backup nor repair it.
-    static Stream<ArchivedReplica> of(BrokerId self, String prefix, TopicImage topic) {
+    static Stream<ArchivedReplica> of(BrokerId self, String prefix, OwnTopics.Own own) {
+        var topic = own.topic();
         if (topic.archive().heads().isEmpty()) {
             return Stream.empty();
         }
         var configs = TopicConfigs.effective(topic.configs());
         boolean compacted = configs.isCompacted();
         boolean importing = configs.booleanValue(TopicConfigs.IMPORTING);
-        return topic.partitions().stream()
-                .filter(one -> one.isHostedBy(self)
-                        && topic.archiveHead(one.partition()).isPresent())
+        return own.hosted().stream()
+                .filter(one -> topic.archiveHead(one.partition()).isPresent())
                 .map(one -> new ArchivedReplica(self, prefix, topic, one, compacted, importing))
                 .filter(replica -> !compacted || replica.leads());
     }

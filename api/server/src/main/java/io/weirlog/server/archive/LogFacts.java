@@ -11,6 +11,7 @@ import java.util.Optional;
 ///
 /// @param stable the last stable offset. After an election it may be before the archive's end
 /// @param waitingBytes the estimated bytes from the archive's end to `stable`
+/// @param localBytesMax `local.retention.bytes`
 /// @param continuesArchive whether the log reaches the archive's end, and has the archive's epoch there
 /// @param awaitsNewerHead whether a lost history has archived the records before the log
 /// @param backup present for a compacted topic
@@ -20,6 +21,7 @@ record LogFacts(
         Offset highWatermark,
         Offset epochStart,
         long waitingBytes,
+        long localBytesMax,
         boolean continuesArchive,
         boolean awaitsNewerHead,
         ArchiveRetention retention,
@@ -47,6 +49,10 @@ record LogFacts(
                 view.highWatermark(),
                 view.epochStart(),
                 stable.isAfter(end) ? log.bytesFrom(end) - log.bytesFrom(stable) : 0,
+                log.config()
+                        .localRetention()
+                        .map(local -> local.bytes().orElse(Long.MAX_VALUE))
+                        .orElse(Long.MAX_VALUE),
                 head.isEmpty() || continues(log, head.get()),
                 awaitsFirstHead || log.tier().awaitsNewerHead(),
                 compacted ? ArchiveRetention.NONE : ArchiveRetention.of(log, end, trustedMillis),

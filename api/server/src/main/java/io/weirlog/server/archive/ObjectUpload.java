@@ -3,7 +3,6 @@ package io.weirlog.server.archive;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.log.AbortedTransaction;
-import io.weirlog.log.OffsetRange;
 import io.weirlog.log.PartitionLog;
 import io.weirlog.log.ReadResult;
 import io.weirlog.log.archive.ArchivedObject;
@@ -20,13 +19,11 @@ import java.util.TreeSet;
 
 /// Copies a range of a leader's log into one object. The batches stay in the log's files until the store reads them.
 final class ObjectUpload {
-    /// Each slice keeps a file open.
+    /// Each slice may keep a file open. Those that end with a block, two for each, share their files and do not count.
     private static final int SLICES_MAX = 64;
 
     /// Bounds the footer, and the memory for it.
     private static final int ABORTED_MAX = 50_000;
-
-    private static final int SLICE_BYTES_MAX = 8 << 20;
 
     private final PartitionLog log;
     private final UploadConfig config;
@@ -46,16 +43,20 @@ final class ObjectUpload {
         try (var writer = new ObjectWriter(from, config.blockBytes())) {
             var end = from;
             for (int slices = 0;
-                    slices < SLICES_MAX
+                    slices < SLICES_MAX + 2 * (writer.batchBytes() / config.blockBytes())
                             && end.isBefore(limit)
                             && writer.batchBytes() < config.roundBytes()
                             && aborted.size() < ABORTED_MAX;
                     slices++) {
                 end = append(writer, end, limit);
             }
-            var footer = writer.finish(end, List.copyOf(aborted));
-            store.put(key, new ObjectStore.Body(footer.objectBytes(), writer::open));
-            return footer.describe(key);
+            try {
+                return writer.put(store, key, end, List.copyOf(aborted));
+            } catch (MalformedBatchException e) {
+                var range = writer.damagedOffsets();
+                log.repair().report(range);
+                throw new IOException("the log is damaged within offsets " + range + ": " + e.getMessage(), e);
+            }
         }
     }
 
@@ -67,7 +68,7 @@ final class ObjectUpload {
     /// One read returns batches together with their aborted transactions, so compaction cannot come between them.
     private Offset append(ObjectWriter writer, Offset from, Offset limit) throws IOException {
         var read = log.readCommitted(
-                from, (int) Math.min(SLICE_BYTES_MAX, config.roundBytes() - writer.batchBytes()), limit);
+                from, (int) Math.min(writer.blockRoomBytes(), config.roundBytes() - writer.batchBytes()), limit);
         if (!(read.result() instanceof ReadResult.Slice(var slice))) {
             throw new IOException("the log no longer has offset " + from);
         }
@@ -76,13 +77,7 @@ final class ObjectUpload {
             slice.close();
             throw new IOException("the log has no decided records at offset " + from);
         }
-        try {
-            writer.append(slice);
-        } catch (MalformedBatchException e) {
-            var range = new OffsetRange(from, next);
-            log.repair().report(range);
-            throw new IOException("the log is damaged within offsets " + range + ": " + e.getMessage(), e);
-        }
+        writer.append(slice);
         addAborted(read.aborted());
         addEpochs(from, next);
         return next;

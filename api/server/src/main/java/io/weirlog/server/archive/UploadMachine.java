@@ -36,6 +36,8 @@ final class UploadMachine {
     /// A flush does not wait for the whole delay after a failure, because the store may be back.
     private static final long FLUSH_RETRY_MILLIS = 500;
 
+    private static final long YIELD_MILLIS_MAX = 30_000;
+
     private final UploadConfig config;
     private boolean busy;
     private long damagedVersion = ArchiveHead.NO_VERSION;
@@ -157,6 +159,16 @@ final class UploadMachine {
         }
         failure = Optional.empty();
         return Optional.empty();
+    }
+
+    /// Whether a due round may yield to appends: only its size has made it due, and its records are young and fit the
+    /// local retention. A backup never waits, because compaction may drop its tombstones meanwhile.
+    boolean mayWait(Round round, LogFacts log, Now now) {
+        return log.backup().isEmpty()
+                && !isFlushing(round.base())
+                && log.waitingBytes() >= config.roundBytes()
+                && log.waitingBytes() < log.localBytesMax()
+                && behindMillis(now) < Math.min(config.intervalMillis(), YIELD_MILLIS_MAX);
     }
 
     private boolean isFlushing(ArchiveHead head) {

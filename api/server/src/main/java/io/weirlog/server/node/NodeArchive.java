@@ -146,6 +146,7 @@ final class NodeArchive implements AutoCloseable {
                 metadata.client(),
                 metadata.feed()::image,
                 partitions::view,
+                partitions.traffic()::bytesWritten,
                 clock,
                 new Random(ThreadLocalRandom.current().nextLong()));
         var verifying = new ArchiveVerifier(
@@ -157,7 +158,7 @@ final class NodeArchive implements AutoCloseable {
         verifier = Optional.of(verifying);
         var _ = Scheduler.nowAndEvery(
                 Duration.ofMillis(settings.tickMillis()), timer, "archive-verification", verifying::tick);
-        var started = new ArchiveUploader(settings, ports, verifying, timer, uploads);
+        var started = new ArchiveUploader(self, settings, ports, verifying, timer, uploads);
         var risk = new ArchiveRisk(
                 ports.image(),
                 ports.views(),

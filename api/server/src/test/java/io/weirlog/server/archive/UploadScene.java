@@ -69,6 +69,7 @@ final class UploadScene implements ReplicationClock {
     final Queue<Runnable> uploads = new ArrayDeque<>();
     final List<PartitionLog> logs = new ArrayList<>();
     long nowMillis = 1_700_000_000_000L;
+    long appendedBytes;
     long clockJumpMillis;
     boolean controllersAway;
     boolean answersLost;
@@ -112,14 +113,15 @@ final class UploadScene implements ReplicationClock {
     }
 
     private void startArchive() {
-        var ports = new ArchiveUploader.Ports(store, this::propose, this::image, this::view, this, random);
+        var ports = new ArchiveUploader.Ports(
+                store, this::propose, this::image, this::view, () -> appendedBytes, this, random);
         var config = new UploadConfig(INTERVAL, ROUND_BYTES, 200, 3, 2, new Backoff(10, 100));
         verifier = new ArchiveVerifier(
                 new ArchiveVerifier.Setup(BROKER, config, VERIFY_INTERVAL, () -> ownsFolder),
                 ports,
                 owner::add,
                 uploads::add);
-        uploader = new ArchiveUploader(config, ports, verifier, owner::add, uploads::add);
+        uploader = new ArchiveUploader(BROKER, config, ports, verifier, owner::add, uploads::add);
     }
 
     Optional<PartitionView> view(TopicPartition id) {
