@@ -6,6 +6,7 @@ import io.weirlog.log.ProducerTable.Entry;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,6 +73,18 @@ public final class EarlierBatches {
             return Optional.empty();
         }
         return in.hasRemaining() ? Optional.empty() : Optional.of(List.copyOf(completed));
+    }
+
+    /// Gives each of `entries` the earlier batches of the source's entry that has the same last batch.
+    static List<Entry> copy(List<Entry> source, List<Entry> entries) {
+        var byLastOffset = new HashMap<Long, List<Appended>>();
+        source.forEach(entry -> entry.last().ifPresent(last -> byLastOffset.put(last.lastOffset(), entry.earlier())));
+        return entries.stream()
+                .map(entry -> entry.last()
+                        .map(last -> byLastOffset.get(last.lastOffset()))
+                        .map(entry::withEarlier)
+                        .orElse(entry))
+                .toList();
     }
 
     private static Appended batch(ByteBuffer in) {

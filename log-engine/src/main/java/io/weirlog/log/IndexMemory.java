@@ -2,9 +2,9 @@ package io.weirlog.log;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.util.concurrent.TimeUnit;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 
 /// The memory of an index, which grows with its entries. Mapping the maximum size at once is costly even while it is
 /// empty: the kernel backs the first store with pages of up to 2 MiB.

@@ -289,7 +289,7 @@ final class LogRecovery {
         var segments = segmentsBefore(bases, first);
         SegmentChain.check(segments, bases.get(first));
         if (first > 0 && bases.get(first) == syncedEnd) {
-            snapshots.distrust(syncedEnd, bases.get(first - 1));
+            snapshots.distrust(syncedEnd, () -> replayLast(parts(segments, syncedEnd), bases.getFirst()));
         }
         var skippable = skippable(bases.get(first), syncedEnd, knownEpochs);
         var producers = producersAt(segments, bases.getFirst(), bases.get(first));
@@ -337,6 +337,15 @@ final class LogRecovery {
                         scanned.cutBytes(),
                         scanned.cutReason(),
                         List.copyOf(foreignFiles)));
+    }
+
+    /// Returns the producers after the last of the parts, without the snapshot at its end.
+    private ProducerTable replayLast(List<LogProducers.Part> parts, long base) throws IOException {
+        var last = parts.getLast();
+        var from = last.segment().baseOffset();
+        var table = LogProducers.tableAt(snapshots, parts, base, from);
+        LogProducers.replay(last, from, last.endOffset(), table);
+        return table;
     }
 
     /// Uses the recovery points only after a plain crash. Any sign of damage asks for the whole segment.

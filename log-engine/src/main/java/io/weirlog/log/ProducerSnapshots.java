@@ -2,6 +2,7 @@ package io.weirlog.log;
 
 import io.weirlog.log.ProducerTable.Entry;
 import io.weirlog.log.storage.DiskFull;
+import io.weirlog.log.storage.IoCall;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
@@ -124,15 +125,20 @@ final class ProducerSnapshots {
         }
     }
 
-    /// Handles a snapshot that may never have been synced. One that may have lost its earlier batches is deleted, if
-    /// the previous segment can rebuild it. Any other is left to the next sync.
-    void distrust(long offset, long previousBase) throws IOException {
+    /// Leaves a snapshot that may never have been synced to the next sync. A power failure may have taken only its
+    /// earlier batches, which `replay` then supplies.
+    void distrust(long offset, IoCall<ProducerTable> replay) throws IOException {
         var entries = newest(offset, offset).map(Found::entries).orElse(List.of());
         if (!entries.isEmpty()
-                && entries.stream().allMatch(entry -> entry.earlier().isEmpty())
-                && (previousBase == 0 || newest(previousBase, previousBase).isPresent())) {
-            removeIf(each -> each == offset);
-            return;
+                && entries.stream().allMatch(entry -> entry.earlier().isEmpty())) {
+            try {
+                writeEarlier(offset, EarlierBatches.copy(replay.run().entries(), entries));
+            } catch (IOException e) {
+                if (!DamagedLogException.isCauseOf(e) && !DiskFull.isCauseOf(e)) {
+                    throw e;
+                }
+                LOG.warn("{}: retries of earlier batches may need a search: {}", context.directory(), e.toString());
+            }
         }
         Stream.of(LogFileNames.EARLIER_BATCHES, LogFileNames.SNAPSHOT, LogFileNames.SNAPSHOT_COPY)
                 .map(suffix -> context.segmentFile(offset, suffix))
