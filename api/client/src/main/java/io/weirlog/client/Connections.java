@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
 /// Keeps one HTTP/2 connection to each broker in use. Thread-safe.
 final class Connections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 1024 * 1024;
     /// The write buffer holds a few batches, because a smaller one would split each batch into several writes.
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final Duration KEEP_ALIVE_TIME = Duration.ofSeconds(30);
@@ -71,7 +70,7 @@ final class Connections implements AutoCloseable {
     private ManagedChannel open(Address address) {
         return config.tls()
                 .map(secure -> secure.to(address))
-                .orElseGet(() -> LargeFrameNegotiator.plaintext(address.channel()))
+                .orElseGet(() -> TunedNegotiator.plaintext(address.channel()))
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .userAgent("weirlog-java")
@@ -79,7 +78,7 @@ final class Connections implements AutoCloseable {
                 .intercept(identity.interceptor(address, config.bootstrap().contains(address)))
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(name()))
                 .maxInboundMessageSize(config.maxMessageBytes())
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .flowControlWindow(ConnectionWindow.BYTES_MIN)
                 .keepAliveTime(KEEP_ALIVE_TIME.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 .idleTimeout(IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)

@@ -48,7 +48,7 @@ final class SecureChannels {
         if (keys.reload() instanceof TlsKeys.Reload.Failed failed) {
             LOG.warn("the TLS files have changed but cannot be used; keeping the old ones: {}", failed.message());
         }
-        return address.channel().sslContext(context).intercept(new EngineFallback());
+        return TunedNegotiator.tls(address.channel(), context).intercept(new EngineFallback());
     }
 
     /// Switches to the JDK's TLS engine if BoringSSL cannot connect, before the caller sees the error and reconnects.

@@ -24,6 +24,7 @@ import io.weirlog.server.listener.ClientListener;
 import io.weirlog.server.network.ClientThreads;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.network.OutboundMessage;
+import io.weirlog.server.network.ReceiveWindows;
 import io.weirlog.server.network.RequestDecoder;
 import io.weirlog.server.request.ConnectedClients;
 import io.weirlog.server.request.RequestOrigin;
@@ -39,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The client port: gRPC with health checks and reflection, all behind the same limits.
 public final class GrpcListener implements ClientListener {
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
     private static final int METADATA_BYTES_MAX = 16 * 1024;
     /// Room in a message for everything that is not the batch.
     private static final int ENVELOPE_BYTES = 64 * 1024;
@@ -90,7 +90,7 @@ public final class GrpcListener implements ClientListener {
                 .maxRstFramesPerWindow(CANCELLED_CALLS_MAX, CANCELLED_CALLS_SECONDS)
                 .maxInboundMessageSize(limits.maxRequestBytes() + ENVELOPE_BYTES)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .flowControlWindow(ReceiveWindows.BYTES_MIN)
                 .permitKeepAliveTime(10, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(CLIENT_ASKED_AFTER_SECONDS, TimeUnit.SECONDS)

@@ -11,12 +11,14 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
+import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.NodeConfig;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.RequestMemory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /// Limits requests that no service has received yet: their memory, per port and per address, and their time to arrive.
@@ -42,6 +44,7 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
 
     private final Semaphore largeFrames = new Semaphore(CONNECTIONS_WITH_LARGE_FRAMES_MAX);
     private final RequestMemory memory;
+    private final RequestMemory windows;
     private final Duration requestTimeMax;
 
     private final Optional<Logins> logins;
@@ -63,6 +66,7 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
     /// @param requestTimeMax the time allowed for a request to arrive completely
     InboundRequestLimiter(RequestMemory memory, Duration requestTimeMax, Optional<Logins> logins) {
         this.memory = memory;
+        this.windows = memory.forWindows();
         this.requestTimeMax = requestTimeMax;
         this.logins = logins;
     }
@@ -90,10 +94,19 @@ public final class InboundRequestLimiter extends ServerStreamTracer.Factory {
     ///
     /// @param port the name of the listener that accepted the connection
     public void watch(Http2ConnectionHandler connection, String port) {
+        // The port for nodes has few connections, and leaves their windows to gRPC.
+        if (port.equals(ListenerNames.CLIENT)) {
+            ReceiveWindows.install(connection, this::windowBudget, System::nanoTime);
+        }
         connection
                 .decoder()
                 .frameListener(new InboundRequests(
                         connection, connection.decoder().frameListener(), port, memory, requestTimeMax));
+    }
+
+    private LongPredicate windowBudget(Channel channel) {
+        var client = ClientIdentity.at(ListenerNames.CLIENT, Optional.ofNullable(channel.remoteAddress()));
+        return windows.of(Optional.of(client))::add;
     }
 
     /// Lets the client send large frames once it writes fast. To be called before the first byte of HTTP/2 is read,

@@ -50,6 +50,13 @@ public final class RequestMemory {
                 bytesPerAddressMax < bytesMax ? Optional.of(new AddressShares(bytesPerAddressMax)) : Optional.empty();
     }
 
+    /// Returns a separate limit for the growth of flow-control windows, given that of the transport. It is a quarter,
+    /// so that full windows leave room for other requests, also in the smaller memory of those that wait for a
+    /// quota.
+    public RequestMemory forWindows() {
+        return new RequestMemory(bytesMax / 4, bytesPerAddressMax / 4);
+    }
+
     /// Reserves all of `bytes`, or nothing if a limit would be exceeded.
     ///
     /// @param client the client whose address is charged; if empty, only the node's limit applies

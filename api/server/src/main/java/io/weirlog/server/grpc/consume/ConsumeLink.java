@@ -24,6 +24,7 @@ import io.weirlog.v1.Routing;
 import io.weirlog.v1.StartPosition;
 import io.weirlog.v1.Unassign;
 import io.weirlog.wire.Framed;
+import io.weirlog.wire.GrowingWindow;
 import io.weirlog.wire.ReceivedPayload;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Used only on the client stream's sequential executor, to which the leader's messages are handed.
 final class ConsumeLink {
-    /// The maximum number of bytes buffered for one link. One batch may exceed it.
-    static final int WINDOW_BYTES = 1 << 20;
-
-    private static final int BATCH_BYTES_MAX = WINDOW_BYTES / 4;
+    /// The size of a message, and of the window of a slow client. One batch may exceed the window.
+    private static final int BATCH_BYTES_MAX = 256 << 10;
+    /// Even a near leader needs this long to answer credit, because its messages pass several threads.
+    private static final long ROUND_TRIP_NANOS_MIN = 2_000_000;
     /// Half of a stream's limit of 10,000, because the leader may count unassigned partitions for a while.
     static final int READINGS_MAX = 5_000;
     /// A practically unlimited record credit, so that only bytes limit the leader.
@@ -54,6 +55,7 @@ final class ConsumeLink {
     private final RemoteSources.Dependencies dependencies;
     private final RemoteSources sources;
     private final BrokerId leader;
+    private final GrowingWindow window;
     /// Readings that have not been sent to the leader yet.
     private final List<RemoteReading> joining = new ArrayList<>();
     /// Readings that await their assignment numbers from the leader, in one list per request.
@@ -71,11 +73,14 @@ final class ConsumeLink {
     private long heldBytes;
 
     private long heardNanos = System.nanoTime();
+    /// The time that the leader took for its first answer.
+    private long roundTripNanos;
 
     ConsumeLink(RemoteSources.Dependencies dependencies, RemoteSources sources, BrokerId leader) {
         this.dependencies = dependencies;
         this.sources = sources;
         this.leader = leader;
+        this.window = new GrowingWindow(BATCH_BYTES_MAX, dependencies.windows()::add, heardNanos);
     }
 
     BrokerId leader() {
@@ -105,6 +110,9 @@ final class ConsumeLink {
 
     void delivered(int bytes) {
         heldBytes -= bytes;
+        if (!ended) {
+            window.passed(bytes, outstandingBytes + heldBytes, roundTripNanos, System.nanoTime());
+        }
     }
 
     /// Returns the active and pending readings.
@@ -128,7 +136,7 @@ final class ConsumeLink {
             return;
         }
         // Skip a small grant unless the leader has run out of credit.
-        var room = Math.min(WINDOW_BYTES, bytesWanted) - outstandingBytes - heldBytes;
+        var room = Math.min(window.bytes(), bytesWanted) - outstandingBytes - heldBytes;
         var grant = outstandingBytes <= 0 || room >= BATCH_BYTES_MAX ? Math.max(0, room) : 0;
         if (!joining.isEmpty()) {
             var partitions = joining.stream().map(ConsumeLink::partition).toList();
@@ -217,6 +225,9 @@ final class ConsumeLink {
     }
 
     private void arrived(Framed<ConsumeResponse> framed) {
+        if (roundTripNanos == 0) {
+            roundTripNanos = Math.max(ROUND_TRIP_NANOS_MIN, System.nanoTime() - heardNanos);
+        }
         heardNanos = System.nanoTime();
         var response = framed.message();
         if (response.hasBatch() && framed.payload() instanceof ReceivedPayload batches && !ended) {
@@ -285,6 +296,7 @@ final class ConsumeLink {
             return;
         }
         ended = true;
+        window.close();
         if (entered) {
             dependencies.relay().leave(RelayedRpc.CONSUME);
         }

@@ -54,6 +54,7 @@ public final class ConsumerApi implements AutoCloseable {
     private final OffsetLookups offsets;
     private final Optional<Relay> relay;
     private final RequestMemory unreadMemory;
+    private final RequestMemory relayWindows;
     private final DataPlane methods;
     private final Executor executor;
     private final ScheduledExecutorService timers = Timers.named("weirlog-fetch-timer");
@@ -82,6 +83,7 @@ public final class ConsumerApi implements AutoCloseable {
         this.executor = executor;
         this.relay = relay;
         this.unreadMemory = unreadMemory;
+        this.relayWindows = unreadMemory.forWindows();
         this.methods = methods;
     }
 
@@ -120,7 +122,12 @@ public final class ConsumerApi implements AutoCloseable {
                 (ServerCallStreamObserver<Framed<ConsumeResponse>>) responses,
                 unread(),
                 MoreExecutors.newSequentialExecutor(RequestOrigin.keptBy(executor)),
-                relay.map(way -> new RemoteSources.Dependencies(way, topics, partitions, methods)),
+                relay.map(way -> new RemoteSources.Dependencies(
+                        way,
+                        topics,
+                        partitions,
+                        methods,
+                        relayWindows.of(Optional.of(RequestOrigin.current().client())))),
                 groups);
     }
 

@@ -7,6 +7,7 @@ import io.weirlog.server.Timers;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.relay.Routes;
+import io.weirlog.server.request.MemoryBudget;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.Problem;
@@ -36,8 +37,9 @@ final class RemoteSources implements AutoCloseable {
     private boolean looking;
     private boolean closed;
 
-    /// The dependencies that all streams share.
-    record Dependencies(Relay relay, TopicLookup topics, ReplicaManager partitions, DataPlane methods) {}
+    /// @param windows pays for the growth of the links' windows
+    record Dependencies(
+            Relay relay, TopicLookup topics, ReplicaManager partitions, DataPlane methods, MemoryBudget windows) {}
 
     /// The client's stream.
     ///

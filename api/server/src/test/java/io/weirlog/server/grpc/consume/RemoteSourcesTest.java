@@ -55,7 +55,7 @@ class RemoteSourcesTest {
         var server = leader();
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF));
                 var relay = relay(server.getPort())) {
-            var dependencies = new RemoteSources.Dependencies(relay, led.topics, led.partitions, methods);
+            var dependencies = new RemoteSources.Dependencies(relay, led.topics, led.partitions, methods, _ -> true);
             // What comes back is of no interest here.
             var reader = new RemoteSources.Reader(Isolation.ISOLATION_UNSPECIFIED, Context.ROOT, _ -> {});
             try (var sources = new RemoteSources(dependencies, reader, new Nobody())) {

@@ -2,38 +2,62 @@ package io.weirlog.client;
 
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalNettyChannelBuilder;
+import io.grpc.netty.InternalNettyChannelCredentials;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettySslContextChannelCredentials;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.AsciiString;
 
-/// Opens connections without TLS that accept large HTTP/2 frames, so that a broker can send records straight from its
-/// files. gRPC's builder has no setting for the frame size; only its "internal" classes expose the connection.
-final class LargeFrameNegotiator implements ProtocolNegotiator {
+/// Opens connections whose windows grow with the distance. Without TLS they also accept large HTTP/2 frames, so that a
+/// broker can send records straight from its files. gRPC's builder has no such settings; only its "internal" classes
+/// expose the connection.
+final class TunedNegotiator implements ProtocolNegotiator {
     private static final int FRAME_BYTES_MAX = 1 << 20;
 
-    private final ProtocolNegotiator plain = InternalProtocolNegotiators.plaintext();
+    private final ProtocolNegotiator next;
+    private final boolean largeFrames;
 
-    private LargeFrameNegotiator() {}
+    private TunedNegotiator(ProtocolNegotiator next, boolean largeFrames) {
+        this.next = next;
+        this.largeFrames = largeFrames;
+    }
 
     static NettyChannelBuilder plaintext(NettyChannelBuilder builder) {
-        InternalNettyChannelBuilder.setProtocolNegotiatorFactory(builder.usePlaintext(), LargeFrameNegotiator::new);
+        InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
+                builder.usePlaintext(), () -> new TunedNegotiator(InternalProtocolNegotiators.plaintext(), true));
+        return builder;
+    }
+
+    static NettyChannelBuilder tls(NettyChannelBuilder builder, SslContext context) {
+        var secure = InternalNettyChannelCredentials.toNegotiator(NettySslContextChannelCredentials.create(context));
+        InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
+                builder, () -> new TunedNegotiator(secure.newNegotiator(), false));
         return builder;
     }
 
     @Override
     public AsciiString scheme() {
-        return plain.scheme();
+        return next.scheme();
     }
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
+        connection.decoder().frameListener(new ConnectionWindow(connection));
+        if (largeFrames) {
+            acceptLargeFrames(connection);
+        }
+        return next.newHandler(connection);
+    }
+
+    private static void acceptLargeFrames(GrpcHttp2ConnectionHandler connection) {
         // Netty's default cumulator would copy a frame each time that the frame outgrows its buffer.
         connection.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
         var decoder = connection.decoder();
@@ -46,11 +70,10 @@ final class LargeFrameNegotiator implements ProtocolNegotiator {
                 super.onSettingsRead(context, settings);
             }
         });
-        return plain.newHandler(connection);
     }
 
     @Override
     public void close() {
-        plain.close();
+        next.close();
     }
 }
