@@ -131,7 +131,7 @@ class GroupConsumerClusterTest {
     @Test
     @Tag("long")
     void aBrokerThatStopsIsLeftWithEverythingCommitted() throws Exception {
-        try (var client = WeirlogClient.connect(nodes.clientAddresses());
+        try (var client = WeirlogClient.connect(nodes.node(1).clientAddress());
                 var writing = WeirlogClient.connect(
                         nodes.node(2).clientAddress(), nodes.node(3).clientAddress());
                 var consumer = client.groupConsumer(options())) {

@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,23 @@ final class Connections implements AutoCloseable {
     /// Returns the broker to use for requests that any broker can serve.
     Address any() {
         return brokers.current();
+    }
+
+    /// Returns a random bootstrap address, so that clients with the same list spread over its brokers.
+    Address random() {
+        var address = config.bootstrap()
+                .get(ThreadLocalRandom.current().nextInt(config.bootstrap().size()));
+        return isWorthTrying(address) ? address : any();
+    }
+
+    /// Returns whether a connection to the broker is open. Otherwise begins to connect, or marks it as unreachable.
+    boolean connect(Address address) {
+        var channel = channel(address);
+        var state = channel.getState(true);
+        if (state == ConnectivityState.TRANSIENT_FAILURE) {
+            unreachable(address, channel);
+        }
+        return state == ConnectivityState.READY;
     }
 
     /// Returns the number of brokers from which [#any] chooses.

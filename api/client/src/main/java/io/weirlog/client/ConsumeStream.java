@@ -109,6 +109,12 @@ final class ConsumeStream {
         return Optional.of(first.event());
     }
 
+    /// Returns whether an event waits that overtakes records.
+    boolean hasControl() {
+        var first = arrived.peek();
+        return first != null && first.order() < 0;
+    }
+
     /// Returns the time of the broker's last message.
     long heardNanos() {
         return heardNanos;

@@ -8,8 +8,8 @@ import java.util.Optional;
 /// A new stream grants the whole window. Used credit is returned once it reaches half the window, which keeps credit
 /// messages rare. The broker cannot stall on a smaller remainder, because it then still has more than half.
 final class CreditWindow {
-    private final long records;
-    private final long bytes;
+    private long records;
+    private long bytes;
     private long returnedRecords;
     private long returnedBytes;
 
@@ -25,6 +25,13 @@ final class CreditWindow {
         return Credit.newBuilder().setRecords(records).setBytes(bytes).build();
     }
 
+    /// Changes the window. Granted credit cannot be withdrawn, so a smaller window keeps back used credit.
+    void resize(long newRecords, long newBytes) {
+        done(newRecords - records, newBytes - bytes);
+        records = newRecords;
+        bytes = newBytes;
+    }
+
     /// Records that a message which used this much credit has been consumed.
     void done(long takenRecords, long takenBytes) {
         returnedRecords += takenRecords;
@@ -37,11 +44,10 @@ final class CreditWindow {
             return Optional.empty();
         }
         var credit = Credit.newBuilder()
-                .setRecords(returnedRecords)
-                .setBytes(returnedBytes)
+                .setRecords(Math.max(0, returnedRecords))
+                .setBytes(Math.max(0, returnedBytes))
                 .build();
-        returnedRecords = 0;
-        returnedBytes = 0;
+        done(-credit.getRecords(), -credit.getBytes());
         return Optional.of(credit);
     }
 }

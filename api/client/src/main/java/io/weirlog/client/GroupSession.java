@@ -1,6 +1,5 @@
 package io.weirlog.client;
 
-import io.weirlog.v1.Assigned;
 import io.weirlog.v1.AssignedPartition;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.ConsumeInitial;
@@ -14,11 +13,13 @@ import io.weirlog.v1.Problem;
 import io.weirlog.v1.RecordForm;
 import io.weirlog.v1.Resume;
 import io.weirlog.v1.Revoked;
+import io.weirlog.v1.Routing;
 import io.weirlog.wire.Framed;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /// A group member's session. It replaces a broken stream with one that resumes the same membership. Only [#interrupt]
 /// and [#stopWaiting] may be called from outside the consumer's thread.
@@ -35,6 +36,12 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     private final GroupAssignments assignments = new GroupAssignments();
     private final GroupCommits commits;
     private final TransientErrorRetries troubles;
+    private final Semaphore arrivals = new Semaphore(0);
+    private final GroupRoutes routes;
+    private final GroupInbox messages;
+
+    private boolean hasConnected;
+    private String clusterId = "";
     private String memberId = "";
     /// The highest member epoch of any assignment on this stream.
     private int memberEpoch;
@@ -47,17 +54,20 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         this.calls = calls;
         var connections = calls.connections();
         var timeout = connections.config().requestTimeout();
-        this.life = new ReconnectingStream(connections, connections::any, this);
+        this.life = new ReconnectingStream(
+                connections, () -> hasConnected ? connections.any() : connections.random(), this);
         this.credit = new CreditWindow(options.bufferRecords(), options.bufferBytes());
         this.commits = new GroupCommits(life::send, timeout);
         this.troubles = new TransientErrorRetries(timeout.toNanos());
+        this.routes = new GroupRoutes(options, connections, life, this::directInitial, arrivals::release);
+        this.messages = new GroupInbox(life, credit, routes, arrivals, this::hasNews);
     }
 
     @Override
     public ConsumeStream.Inbox inbox() {
         var asked = commits.begin();
         return new ConsumeStream.Inbox(
-                () -> {},
+                arrivals::release,
                 message -> dealtWithAtOnce(asked, message),
                 () -> commits.end(asked, GroupCommits.notOwned("the connection to the group's broker was lost")),
                 true);
@@ -69,6 +79,10 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         if (message.hasCommitted()) {
             commits.answered(asked, message.getCommitted());
             return true;
+        }
+        if (message.getSources().hasLease()) {
+            routes.renew(ReconnectingStream.nanos(message.getSources().getLease()));
+            return message.getSources().getPartitionsCount() == 0;
         }
         return message.hasHeartbeat() || message.hasLag() || message.hasPreferred();
     }
@@ -100,37 +114,51 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         life.leave();
     }
 
-    /// Returns the next message about a partition, which the caller must close. Returns empty on timeout or after an
-    /// assignment change.
+    /// Returns the next message about a partition, which the caller must close. Returns empty on timeout, after an
+    /// assignment change, and sometimes earlier.
     ///
     /// @throws WeirlogException on a non-retriable error, or if no broker was reachable for the request timeout
     Optional<Framed<ConsumeResponse>> next(long timeoutNanos) throws InterruptedException {
-        return life.next(timeoutNanos);
+        return messages.next(timeoutNanos);
     }
 
     @Override
     public ConsumeInitial initial() {
+        hasConnected = true;
         var group = GroupSubscription.newBuilder()
                 .setGroupId(options.groupId())
                 .addAllTopics(options.topics())
                 .setTopicPattern(options.topicPattern())
                 .setInstanceId(options.instanceId())
                 .setMemberId(formerMemberId)
+                .setDirectReads(true)
                 .setAssignor(options.assignor().toProto())
                 .setSessionTimeout(ToProto.nanos(options.sessionTimeout().toNanos()))
                 .setRebalanceTimeout(ToProto.nanos(options.rebalanceTimeout().toNanos()));
-        return ConsumeInitial.newBuilder()
-                .setClientId(calls.connections().config().clientId())
+        return anyInitial()
                 .setGroup(group)
                 .setStart(ToProto.start(options.start().orElseGet(() -> StartAt.offset(NOWHERE))))
+                .setSeeksOnDamage(true)
+                .setCredit(credit.open())
+                .build();
+    }
+
+    /// A direct stream never seeks, so its broker must validate the first read of each assignment.
+    private ConsumeInitial directInitial() {
+        return anyInitial()
+                .setClusterId(clusterId)
+                .setRouting(Routing.ROUTING_LEADER_ONLY)
+                .build();
+    }
+
+    private ConsumeInitial.Builder anyInitial() {
+        return ConsumeInitial.newBuilder()
+                .setClientId(calls.connections().config().clientId())
                 .setIsolation(options.isolation().toProto())
                 .setForm(RecordForm.RECORD_FORM_BATCHES)
                 .setRack(options.rack())
-                .setSeeksOnDamage(true)
-                .setCredit(credit.open())
                 // Cap the message size, because the last message may exceed the remaining credit by its own size.
-                .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)))
-                .build();
+                .setMaxBatchBytes(Math.min(BATCH_BYTES_MAX, Math.max(1, options.bufferBytes() / 2)));
     }
 
     @Override
@@ -140,38 +168,42 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
             case INITIAL -> {
                 memberId = message.getInitial().getMemberId();
                 formerMemberId = memberId;
+                clusterId = message.getInitial().getClusterId();
                 yield false;
             }
             case ASSIGNED -> {
                 assignments.assigned(message.getAssigned());
                 memberEpoch = Math.max(memberEpoch, message.getAssigned().getMemberEpoch());
-                pauseAgain(message.getAssigned());
+                message.getAssigned().getPartitionsList().forEach(this::begin);
                 yield false;
             }
             case REVOKING -> {
                 assignments.revoking(message.getRevoking(), System.nanoTime());
+                message.getRevoking().getAssignmentsList().forEach(routes::revoked);
+                yield false;
+            }
+            case SOURCES -> {
+                for (var source : message.getSources().getPartitionsList()) {
+                    reading(source.getAssignment()).ifPresent(reading -> routes.moved(reading, source.getAddress()));
+                }
                 yield false;
             }
             case COMMITTED, LAG, HEARTBEAT, DRAINING, PREFERRED, THROTTLED, RESPONSE_NOT_SET -> false;
         };
     }
 
-    private void pauseAgain(Assigned assigned) {
-        var paused = assigned.getPartitionsList().stream()
-                .map(AssignedPartition::getAssignment)
-                .filter(number -> assignments
-                        .reading(number)
-                        .filter(PartitionReading::isPaused)
-                        .isPresent())
-                .toList();
-        if (!paused.isEmpty()) {
-            send(ConsumeRequest.newBuilder().setPause(Pause.newBuilder().addAllAssignments(paused)));
-        }
+    private void begin(AssignedPartition assigned) {
+        reading(assigned.getAssignment()).ifPresent(reading -> {
+            routes.assigned(reading, assigned);
+            if (reading.isPaused()) {
+                send(ConsumeRequest.newBuilder().setPause(Pause.newBuilder().addAssignments(reading.assignment())));
+            }
+        });
     }
 
     @Override
     public boolean hasNews() {
-        return closing || assignments.hasChange();
+        return closing || routes.hasChanged() || assignments.hasChange();
     }
 
     @Override
@@ -201,6 +233,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         memberEpoch = 0;
         troubles.forgetAll();
         assignments.ended();
+        routes.ended();
     }
 
     /// Allows a retry after a stale epoch: the broker of a just-broken stream may still have been acting as this
@@ -241,12 +274,14 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
 
     @Override
     public void send(ConsumeRequest.Builder request) {
-        life.send(request);
+        if (!routes.take(request)) {
+            life.send(request);
+        }
     }
 
     @Override
     public void done(int records, int bytes) {
-        credit.done(records, bytes);
+        messages.done(records, bytes);
     }
 
     void replenish() {
@@ -272,5 +307,6 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     /// Ends the stream and the membership. Current and later calls of [#next] end too.
     void interrupt() {
         life.interrupt();
+        routes.close();
     }
 }

@@ -98,6 +98,15 @@ final class PartitionReading {
         reached = from.reached;
     }
 
+    /// Sets the leader epoch that was committed with the start position.
+    void startsAfter(int leaderEpoch) {
+        lastLeaderEpoch = OptionalInt.of(leaderEpoch);
+    }
+
+    long seekId() {
+        return seekId;
+    }
+
     boolean isServed() {
         return served;
     }

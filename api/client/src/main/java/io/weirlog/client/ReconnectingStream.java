@@ -156,6 +156,12 @@ final class ReconnectingStream {
         }
     }
 
+    /// See [ConsumeStream#hasControl].
+    boolean hasControl() {
+        var current = stream;
+        return current != null && current.hasControl();
+    }
+
     /// Ends the stream; the next [#next] opens another one.
     void leave() {
         var current = stream;

@@ -58,14 +58,18 @@ final class Subscription {
                     ? reading.ownStart()
                             .orElseGet(() -> options.partitions().getOrDefault(reading.partition(), options.start()))
                     : StartAt.offset(reading.position());
-            var partition = ExplicitPartition.newBuilder()
-                    .setTopic(reading.partition().topic())
-                    .setTopicId(reading.topicId())
-                    .setPartition(reading.partition().partition())
-                    .setStart(ToProto.start(start));
-            reading.lastLeaderEpoch().ifPresent(partition::setLastLeaderEpoch);
-            wanted.addPartitions(partition);
+            wanted.addPartitions(partition(reading, start));
         }
         return wanted.build();
+    }
+
+    static ExplicitPartition partition(PartitionReading reading, StartAt start) {
+        var partition = ExplicitPartition.newBuilder()
+                .setTopic(reading.partition().topic())
+                .setTopicId(reading.topicId())
+                .setPartition(reading.partition().partition())
+                .setStart(ToProto.start(start));
+        reading.lastLeaderEpoch().ifPresent(partition::setLastLeaderEpoch);
+        return partition.build();
     }
 }

@@ -70,4 +70,17 @@ class CreditWindowTest {
             }
         }
     }
+
+    @Test
+    void aWindowThatShrinksKeepsBackTheDifference() {
+        var window = new CreditWindow(100, 1_000);
+        window.resize(50, 500);
+        window.done(5, 500);
+        assertTrue(window.replenish().isEmpty());
+
+        window.done(5, 500);
+        var credit = window.replenish().orElseThrow();
+        assertEquals(0, credit.getRecords());
+        assertEquals(500, credit.getBytes());
+    }
 }

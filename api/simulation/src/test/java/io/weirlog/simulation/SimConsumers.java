@@ -149,6 +149,7 @@ final class SimConsumers implements Activity {
                         HEARTBEAT,
                         PREFERRED,
                         THROTTLED,
+                        SOURCES,
                         RESPONSE_NOT_SET -> {}
             }
         }

@@ -71,6 +71,7 @@ final class SimGroupMember {
         request.getInitialBuilder()
                 .getGroupBuilder()
                 .setGroupId("members")
+                .setDirectReads(commits.size() % 2 == 1)
                 .addTopics(SimServiceClients.TOPIC_NAME)
                 .setMemberId(caller.random().nextBoolean() ? memberId : "")
                 .setSessionTimeout(ProtoTimes.duration(SESSION_MILLIS));
@@ -89,6 +90,13 @@ final class SimGroupMember {
             case REVOKING -> revoke(response.getRevoking().getAssignmentsList());
             case COMMITTED -> committed(response.getCommitted());
             case PROBLEM -> failed(response.getProblem());
+            case SOURCES ->
+                ClusterOracle.check(
+                        response.getSources().getLease().getSeconds() * 1_000
+                                        + response.getSources().getLease().getNanos() / 1_000_000
+                                <= SESSION_MILLIS,
+                        "group: a lease outlasts the session: %s",
+                        response);
             case END_OF_PARTITION, DRAINING, LAG, HEARTBEAT, PREFERRED, THROTTLED, RESPONSE_NOT_SET -> {}
         }
     }
@@ -98,6 +106,10 @@ final class SimGroupMember {
         var progress = partitions.get(start.partition());
         ClusterOracle.check(start.next() <= progress.handled, "group: a member begins at %s after %s", start, progress);
         positions.put(assigned.getAssignment(), start);
+        if (!assigned.getSource().isEmpty()) {
+            // This member reaches only one broker, so it takes the partition back.
+            send(ConsumeRequest.newBuilder().setResume(Resume.newBuilder().addAssignments(assigned.getAssignment())));
+        }
     }
 
     private void handle(Batch batch) {

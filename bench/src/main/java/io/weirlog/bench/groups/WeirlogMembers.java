@@ -87,6 +87,7 @@ final class WeirlogMembers implements Members {
                         DRAINING,
                         PREFERRED,
                         THROTTLED,
+                        SOURCES,
                         RESPONSE_NOT_SET -> {}
             }
         }

@@ -78,7 +78,7 @@ public final class ReceiveWindows extends Http2FrameListenerDecorator {
         if (!pinging) {
             pinging = true;
             pingedNanos = nanoTime.getAsLong();
-            var unused = handler.encoder().writePing(context, false, PING, context.newPromise());
+            var _ = handler.encoder().writePing(context, false, PING, context.newPromise());
         }
     }
 

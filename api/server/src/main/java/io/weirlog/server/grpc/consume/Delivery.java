@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,7 +130,16 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         }
         cursor.seekId = seek.getSeekId();
         cursor.sought = true;
-        moveTo(cursor, seek.getPosition());
+        var start = seek.getPosition();
+        if (seek.hasLastLeaderEpoch() && seek.getLastLeaderEpoch() >= 0 && start.getOffset() > 0) {
+            // The first read checks the offset. A lookup would report a truncated one as out of range.
+            cursor.resting = false;
+            cursor.lookups++;
+            cursor.moveTo(start.getOffset());
+            cursor.lastEpoch = OptionalInt.of(seek.getLastLeaderEpoch());
+        } else {
+            moveTo(cursor, start);
+        }
         makeReady(cursor);
     }
 

@@ -98,6 +98,9 @@ final class GroupMembership {
         /// Called once, when the stream first becomes a member.
         void joined(String memberId);
 
+        /// Called for each answer of the coordinator, with the rest of the session that the answer proves.
+        void confirmed(long leftMillis);
+
         /// Resolves each partition's start from its committed offset, or else from the stream's start position. Omits
         /// partitions that cannot be resolved now.
         CompletableFuture<List<PendingAssignments.Found>> find(
@@ -191,6 +194,7 @@ final class GroupMembership {
             announced = true;
             stream.joined(memberId);
         }
+        stream.confirmed(Math.max(0, sessionMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - answeredNanos)));
         var assigned = partitions(response.getAssignedList());
         var taken = partitions(response.getRevokingList());
         List<Integer> revoked = new ArrayList<>();

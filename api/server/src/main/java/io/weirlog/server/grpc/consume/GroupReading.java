@@ -30,6 +30,7 @@ final class GroupReading implements GroupMembership.Stream {
     private final ConsumeInitial initial;
     private final boolean mayAsk;
     private final Consumer<String> onJoined;
+    private final Optional<GroupSources> sources;
     /// The resolved partitions that are not being read yet, by assignment number.
     private final Map<Integer, Start> found = new HashMap<>();
     private Optional<GroupMembership> membership = Optional.empty();
@@ -53,6 +54,9 @@ final class GroupReading implements GroupMembership.Stream {
         this.initial = initial;
         this.mayAsk = mayAsk;
         this.onJoined = onJoined;
+        this.sources = initial.getGroup().getDirectReads()
+                ? Optional.of(new GroupSources(stream, subscriptions, initial.getRack()))
+                : Optional.empty();
     }
 
     GroupMembership join(GroupPort port) {
@@ -75,6 +79,11 @@ final class GroupReading implements GroupMembership.Stream {
     @Override
     public void joined(String memberId) {
         onJoined.accept(memberId);
+    }
+
+    @Override
+    public void confirmed(long leftMillis) {
+        sources.ifPresent(direct -> direct.renew(leftMillis));
     }
 
     @Override
@@ -156,14 +165,17 @@ final class GroupReading implements GroupMembership.Stream {
         var starts = begun.keySet().stream()
                 .flatMap(assignment -> Stream.ofNullable(found.remove(assignment)))
                 .toList();
+        var assigned = new ArrayList<AssignedPartition>();
+        for (var start : starts) {
+            assigned.add(sources.map(direct -> direct.add(start.cursor(), start.assigned()))
+                    .orElse(start.assigned()));
+        }
         delivery.add(starts.stream().map(Start::cursor).toList());
         membership.orElseThrow().reads(begun);
         stream.responses()
                 .send(ConsumeResponse.newBuilder()
-                        .setAssigned(Assigned.newBuilder()
-                                .addAllPartitions(
-                                        starts.stream().map(Start::assigned).toList())
-                                .setMemberEpoch(memberEpoch))
+                        .setAssigned(
+                                Assigned.newBuilder().addAllPartitions(assigned).setMemberEpoch(memberEpoch))
                         .build());
         for (var start : starts) {
             start.problem().ifPresent(problem -> stream.responses().sendProblem(start.cursor().assignment, problem));
@@ -188,6 +200,7 @@ final class GroupReading implements GroupMembership.Stream {
 
     @Override
     public void remove(int assignment) {
+        sources.ifPresent(direct -> direct.remove(assignment));
         if (found.remove(assignment) == null) {
             delivery.remove(assignment);
         }

@@ -190,6 +190,15 @@ final class Subscriptions {
         return new PreferredReplicas(topics).in(rack, id);
     }
 
+    /// Returns the address at which a client in this rack should read the partition; empty for this broker.
+    String source(String rack, TopicPartition id) {
+        return new PreferredReplicas(topics).sourceElsewhere(rack, id).orElse("");
+    }
+
+    long metadataIndex() {
+        return topics.image().index();
+    }
+
     /// Returns the name of the partition's topic; empty if the topic was deleted.
     String name(TopicPartition id) {
         return topics.image().topicName(id.topicId());

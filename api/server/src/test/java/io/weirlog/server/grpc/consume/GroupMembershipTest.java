@@ -184,6 +184,9 @@ class GroupMembershipTest {
         public void joined(String memberId) {}
 
         @Override
+        public void confirmed(long leftMillis) {}
+
+        @Override
         public CompletableFuture<List<PendingAssignments.Found>> find(
                 Collection<TopicPartition> partitions, Map<TopicPartition, CommittedOffset> committed) {
             List<PendingAssignments.Found> all = new ArrayList<>();
