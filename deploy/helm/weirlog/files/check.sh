@@ -35,6 +35,8 @@ if [ "$ACTION" = rollback ]; then
         refuse "that revision has other volumes, which Kubernetes cannot change: set the other values with helm upgrade"
     [ "${LIVE_ADMIN_TOKEN:-} ${LIVE_METRICS_TOKEN:-}" = "${NEXT_ADMIN_TOKEN:-} ${NEXT_METRICS_TOKEN:-}" ] ||
         refuse "that revision would bring back a replaced token: set its values with helm upgrade"
+    [ -z "$NEXT_HELD" ] || [ "$NEXT_HELD" = "$(live held)" ] ||
+        refuse "that revision would hold $NEXT_HELD for maintenance again: choose another revision"
 fi
 
 brokers=${REPLICAS_BEFORE:-$(live brokers 0)}
@@ -51,6 +53,7 @@ fi
 choose_tls "$(live tls "$NEXT_TLS")"
 # The certificate does not exist before the first sync of Argo CD.
 [ -r "${WEIRLOG_TLS_KEY:-}" ] || choose_tls off
+[ -z "${RUNNING_TOKEN:-}" ] || export WEIRLOG_TOKEN="$RUNNING_TOKEN"
 export WEIRLOG_BOOTSTRAP_SERVER
 WEIRLOG_BOOTSTRAP_SERVER=${WEIRLOG_BOOTSTRAP_SERVER%:*}:$(live port "$NEXT_PORT")
 
@@ -58,14 +61,14 @@ WEIRLOG_BOOTSTRAP_SERVER=${WEIRLOG_BOOTSTRAP_SERVER%:*}:$(live port "$NEXT_PORT"
 case $(weirlog cluster --help) in
 *check-change*)
     # shellcheck disable=SC2086  # The options are split into words on purpose.
-    weirlog cluster check-change $CHECK_OPTIONS $RESTART_OPTIONS
+    verdict=$(weirlog cluster check-change $CHECK_OPTIONS $RESTART_OPTIONS 2>&1)
     case $? in
-    0) ;;
+    0) echo "$verdict" ;;
     3)
         ! shrinks || refuse "no broker answers, so the nodes that would go may still be needed: start the cluster first"
-        echo "WARNING: no broker answers. The $ACTION continues unchecked, since it may be the repair."
+        echo "WARNING: no broker answers at $WEIRLOG_BOOTSTRAP_SERVER. The $ACTION may be the repair, so it continues."
         ;;
-    *) refuse "the cluster is not ready for this change: follow the remedies above" ;;
+    *) echo "$verdict" && refuse "the cluster is not ready for this change: follow the remedies above" ;;
     esac
     ;;
 *)

@@ -27,6 +27,13 @@
 {{- with include "weirlog.replicasBefore" $ | int }}
 {{- $_ := set $env "REPLICAS_BEFORE" . }}
 {{- end }}
+{{- /* The upgrade may name another auth.existingSecret, whose token the running brokers do not know. */}}
+{{- $running := include "weirlog.running" (dict "root" $ "name" (include "weirlog.fullname" $)) | fromJson }}
+{{- range dig "spec" "template" "spec" "volumes" list $running }}
+{{- if and (eq .name "auth") .secret }}
+{{- $variables = append $variables (dict "name" "RUNNING_TOKEN" "valueFrom" (dict "secretKeyRef" (dict "name" .secret.secretName "key" "token" "optional" true))) }}
+{{- end }}
+{{- end }}
 {{- else }}
 {{- with include "weirlog.inheritedTokens" $ | fromJson }}
 {{- range $secret, $_ := . }}

@@ -57,6 +57,7 @@ class ChartCheckTest {
         check          | image.tag=0.2.0                               | older   | 1 | feature level 3
         check          | image.tag=0.3.0 replicas=3                    | older   | 1 | still needed
         check-rollback | replicas=3                                    | 1       | 1 | status=pending-rollback
+        check-rollback | maintenance.pods[0]=weirlog-0                 | 0       | 1 | would hold weirlog-0
         check-rollback | persistence.size=50Gi                         | 0       | 1 | other volumes
         check-rollback | persistence.size=102400Mi                     | 0       | 0 | --wait 30s;
         """)
@@ -86,6 +87,17 @@ class ChartCheckTest {
                     file.getValue().getAsString());
         }
         return mounted;
+    }
+
+    @Test
+    void theJobGetsTheTokenOfTheRunningBrokers() throws IOException {
+        var job = Chart.render("auth.enabled=true", "auth.existingSecret=former")
+                .upgrade(folder, "auth.enabled=true", "auth.existingSecret=next")
+                .get("Job", "weirlog-check");
+        var secrets = Documents.objects(Chart.container(job), "env").stream()
+                .filter(one -> Documents.string(one, "name").equals("RUNNING_TOKEN"))
+                .map(one -> Documents.string(one, "valueFrom.secretKeyRef.name"));
+        assertEquals(List.of("former"), secrets.toList());
     }
 
     @Test
