@@ -1,0 +1,257 @@
+package io.weirlog.replication.link;
+
+import io.weirlog.common.Offset;
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogClosedException;
+import io.weirlog.replication.core.LeaderMessage;
+import io.weirlog.replication.core.ReplicationStream;
+import io.weirlog.replication.core.StreamSession;
+import io.weirlog.replication.link.FollowerStream.Leaders;
+import io.weirlog.replication.link.FollowerStream.Read;
+import io.weirlog.replication.link.FollowerStream.Threads;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the logs for a [FollowerStream], and sends them within the follower's credit ([ReplicationStream]). It runs in
+/// the stream's outbox. Other threads load backlogs into the page cache first, so live records do not wait for them.
+final class StreamSender {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerStream.class);
+    private static final int CLOSED_SESSIONS_MAX = 100_000;
+
+    private final FollowerStream stream;
+    private final Leaders leaders;
+    private final Outbound<ToFollower> outbound;
+    private final ReplicationStream flow;
+    private final Threads threads;
+    private final Executor outbox;
+    private final List<ToFollower> batch = new ArrayList<>();
+    /// Progress updates to send at the end of the batch. One is dropped if its partition sends records, which carry the
+    /// same progress.
+    private final Map<TopicPartition, LeaderMessage.Moved> moves = new LinkedHashMap<>();
+    /// The fresh batches from the offers in the current run of the outbox.
+    private final Map<TopicPartition, FreshBatches> fresh = new HashMap<>();
+
+    private final ReadBackoff backoff = new ReadBackoff();
+    /// The partitions whose session the follower has closed. Their next read is validated, because the follower may
+    /// have rejected damaged batches, and `Close` names no reason.
+    private final Set<TopicPartition> closedSessions = ConcurrentHashMap.newKeySet();
+
+    private boolean spoke;
+
+    sealed interface Step {
+        record Say(TopicPartition partition, LeaderMessage message) implements Step {}
+
+        record Flow(ReplicationStream.Event event) implements Step {}
+
+        record Offer(TopicPartition partition, Offset end, Optional<FreshBatches> fresh) implements Step {
+            /// Merges this offer with an earlier one that is still queued. Ticks may offer the same end again.
+            Offer after(Offer former) {
+                if (former.end.equals(end)) {
+                    return former;
+                }
+                return former.fresh.isEmpty()
+                        ? this
+                        : new Offer(partition, end, fresh.map(batches -> batches.after(former.fresh.get())));
+            }
+        }
+
+        record Task(Runnable run) implements Step {}
+    }
+
+    StreamSender(
+            FollowerStream stream,
+            Leaders leaders,
+            Outbound<ToFollower> outbound,
+            ReplicationStream flow,
+            Threads threads,
+            Executor outbox) {
+        this.stream = stream;
+        this.leaders = leaders;
+        this.outbound = outbound;
+        this.flow = flow;
+        this.threads = threads;
+        this.outbox = outbox;
+    }
+
+    /// Ends a session without waiting for the partition's owner, whose disk may hang. Any thread may call it.
+    void closed(TopicPartition partition, StreamSession session) {
+        if (closedSessions.size() < CLOSED_SESSIONS_MAX) {
+            closedSessions.add(partition);
+        }
+        inSession(partition, session, () -> flow(new ReplicationStream.Event.Stop(partition)));
+    }
+
+    /// Runs the task in the outbox, unless the session has ended by then.
+    private void inSession(TopicPartition partition, StreamSession session, Runnable task) {
+        outbox.execute(() -> {
+            if (flow.hasSession(partition, session)) {
+                task.run();
+            }
+        });
+    }
+
+    void take(Step step) {
+        switch (step) {
+            case Step.Say(var partition, LeaderMessage.Moved moved) -> moves.put(partition, moved);
+            case Step.Say(var partition, var message) -> say(partition, message);
+            case Step.Flow(var event) -> flow(event);
+            case Step.Offer(var partition, var end, var batches) -> {
+                batches.ifPresent(present -> fresh.put(partition, present));
+                flow(new ReplicationStream.Event.Offer(partition, end));
+            }
+            case Step.Task(var task) -> task.run();
+        }
+    }
+
+    void tick() {
+        backoff.tick().forEach(due -> say(due.partition(), due.message()));
+        if (!spoke) {
+            batch.add(new ToFollower.Heartbeat());
+        }
+        flush();
+        spoke = false;
+    }
+
+    void dropCopies() {
+        fresh.clear();
+    }
+
+    /// Closes the unsent slices, which keep their segment files open. Closing a slice twice is harmless.
+    void dropUnsent() {
+        for (var message : batch) {
+            if (message instanceof ToFollower.Log log) {
+                log.slice().close();
+            }
+        }
+        batch.clear();
+        moves.clear();
+    }
+
+    /// Adds a message after any pending progress update of its partition, to keep that partition's messages in order.
+    private void say(TopicPartition partition, LeaderMessage message) {
+        var moved = moves.remove(partition);
+        if (moved != null) {
+            batch.add(new ToFollower.Say(partition, moved));
+        }
+        batch.add(new ToFollower.Say(partition, message));
+    }
+
+    void flow(ReplicationStream.Event first) {
+        var events = new ArrayDeque<ReplicationStream.Event>();
+        events.add(first);
+        for (var event = events.poll(); event != null; event = events.poll()) {
+            for (var effect : flow.step(event)) {
+                switch (effect) {
+                    case ReplicationStream.Effect.Send send when send.isCold() -> loadAside(send);
+                    case ReplicationStream.Effect.Send send -> events.add(send(send));
+                    case ReplicationStream.Effect.Violation(var message) -> {
+                        LOG.warn("follower broker {}: {}", stream.follower(), message);
+                        leaders.violated(stream);
+                        outbound.close(message);
+                        stream.ended();
+                        return;
+                    }
+                }
+            }
+        }
+    }
+
+    private void loadAside(ReplicationStream.Effect.Send send) {
+        var partition = send.partition();
+        try {
+            threads.loading().apply(partition).execute(() -> inSession(partition, send.session(), load(send)));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} is not loaded during shutdown", partition, e);
+        }
+    }
+
+    /// Reads a backlog's batches outside the outbox, and returns the step that sends them. That step looks them up
+    /// again, so it holds no file while it waits, and sends the newest watermark.
+    ///
+    /// This read also finds errors before the transport does, where they would end the stream of all partitions.
+    private Runnable load(ReplicationStream.Effect.Send send) {
+        try {
+            var found = stream.hasEnded() ? Optional.<Read>empty() : read(send, Optional.empty());
+            if (found.isPresent()) {
+                try (var slice = found.get().slice()) {
+                    slice.probe();
+                }
+            }
+        } catch (LogClosedException e) {
+            LOG.debug("{} was closed before its backlog was read", send.partition(), e);
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
+            return () -> flow(unreadable(send, e));
+        }
+        return () -> flow(send(send));
+    }
+
+    private ReplicationStream.Event unreadable(ReplicationStream.Effect.Send send, Throwable cause) {
+        if (backoff.failed(send.partition(), refusal(send))) {
+            LOG.error(
+                    "{} cannot be read for follower {}; retries are not logged",
+                    send.partition(),
+                    stream.follower(),
+                    cause);
+        }
+        return new ReplicationStream.Event.Stop(send.partition());
+    }
+
+    private ReplicationStream.Event send(ReplicationStream.Effect.Send send) {
+        Optional<Read> found;
+        try {
+            found = read(send, Optional.ofNullable(fresh.get(send.partition())));
+        } catch (LogClosedException e) {
+            found = Optional.empty(); // The partition was released meanwhile. The stream's other partitions continue.
+        } catch (IOException e) {
+            return unreadable(send, e);
+        }
+        if (found.isEmpty() || found.get().slice().isEmpty()) {
+            found.ifPresent(read -> read.slice().close());
+            // After this refusal the follower opens a new session, and learns where to begin.
+            say(send.partition(), refusal(send));
+            return new ReplicationStream.Event.Stop(send.partition());
+        }
+        var slice = found.get().slice();
+        var bytes = slice.length();
+        var next = slice.nextOffset();
+        batch.add(new ToFollower.Log(
+                send.partition(), send.session(), slice, found.get().progress()));
+        // These batches carry progress at least as new as a pending update. An update for another session is obsolete.
+        moves.remove(send.partition());
+        return new ReplicationStream.Event.Sent(send.partition(), send.session(), next, bytes);
+    }
+
+    private Optional<Read> read(ReplicationStream.Effect.Send send, Optional<FreshBatches> copy) throws IOException {
+        if (closedSessions.remove(send.partition())) {
+            leaders.validate(send.partition(), send.from(), send.bytesMax());
+        }
+        return leaders.read(send.partition(), send.from(), send.bytesMax(), copy);
+    }
+
+    private static LeaderMessage.Refused refusal(ReplicationStream.Effect.Send send) {
+        return new LeaderMessage.Refused(
+                send.session(), LeaderMessage.Reason.OUT_OF_RANGE, "cannot be read from " + send.from());
+    }
+
+    void flush() {
+        moves.forEach((partition, moved) -> batch.add(new ToFollower.Say(partition, moved)));
+        moves.clear();
+        if (!batch.isEmpty()) {
+            spoke = true;
+            outbound.send(List.copyOf(batch));
+            batch.clear();
+        }
+    }
+}
