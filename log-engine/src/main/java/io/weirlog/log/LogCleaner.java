@@ -4,13 +4,16 @@ import io.weirlog.common.InvariantViolation;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -44,6 +47,8 @@ public final class LogCleaner implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final Map<PartitionLog, Entry> entries = new LinkedHashMap<>();
     private final CleanerCounters counters = new CleanerCounters();
+    private Queue<Ranked> ranking = new ArrayDeque<>();
+    private long rankedNanos;
     private double dirtyRatioMax;
     /// Counts the requests to check the logs at once.
     private long wakeUps;
@@ -64,6 +69,8 @@ public final class LogCleaner implements AutoCloseable {
             this.log = log;
         }
     }
+
+    private record Ranked(Entry entry, double urgency) {}
 
     private record Failure(String reason, long atNanos) {}
 
@@ -202,41 +209,65 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /// Claims the dirtiest log that is due for cleaning.
+    /// Claims the dirtiest log that is due for cleaning. Ranking inspects all logs, so its result serves until it is
+    /// used up, or for one backoff.
     private Optional<Entry> next() {
+        return claimRanked(true).or(() -> {
+            rank();
+            return claimRanked(false);
+        });
+    }
+
+    private void rank() {
+        var due = new ArrayList<Ranked>();
+        var ratioMax = 0.0;
+        for (var entry : idle()) {
+            var need = needOf(entry);
+            ratioMax = Math.max(ratioMax, need.map(CompactionNeed::dirtyRatio).orElse(0.0));
+            // Overdue logs go first.
+            need.filter(found -> isDue(entry, found))
+                    .ifPresent(found -> due.add(new Ranked(entry, found.dirtyRatio() + (found.overdue() ? 1 : 0))));
+        }
+        due.sort(Comparator.comparingDouble(Ranked::urgency).reversed());
+        lock.lock();
+        try {
+            dirtyRatioMax = ratioMax;
+            ranking = new ArrayDeque<>(due);
+            rankedNanos = nanoTime.getAsLong();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Optional<Entry> claimRanked(boolean mayExpire) {
         while (true) {
-            var best = Optional.<Entry>empty();
-            var bestRatio = -1.0;
-            var ratioMax = 0.0;
-            for (var entry : idle()) {
-                var need = needOf(entry);
-                ratioMax =
-                        Math.max(ratioMax, need.map(CompactionNeed::dirtyRatio).orElse(0.0));
-                if (need.isPresent()
-                        && !isDeferred(entry)
-                        && need.get().isDue(entry.log.log().config().compaction())) {
-                    // Overdue logs go first.
-                    var ratio = need.get().dirtyRatio() + (need.get().overdue() ? 1 : 0);
-                    if (ratio > bestRatio) {
-                        best = Optional.of(entry);
-                        bestRatio = ratio;
-                    }
-                }
-            }
+            Entry entry;
             lock.lock();
             try {
-                dirtyRatioMax = ratioMax;
-                if (closing || best.isEmpty()) {
+                var isOld = mayExpire
+                        && nanoTime.getAsLong() - rankedNanos
+                                >= config.backoff().toNanos();
+                if (closing || isOld || ranking.isEmpty()) {
                     return Optional.empty();
                 }
-                if (!best.get().cleaning && !best.get().removed) {
-                    best.get().cleaning = true;
-                    return best;
+                entry = ranking.remove().entry();
+                if (entry.cleaning || entry.removed || entry.failure != null) {
+                    continue;
                 }
+                entry.cleaning = true;
             } finally {
                 lock.unlock();
             }
+            // The log's configuration may have changed since the ranking, or another thread may have cleaned it.
+            if (needOf(entry).filter(need -> isDue(entry, need)).isPresent()) {
+                return Optional.of(entry);
+            }
+            locked(() -> entry.cleaning = false);
         }
+    }
+
+    private boolean isDue(Entry entry, CompactionNeed need) {
+        return !isDeferred(entry) && need.isDue(entry.log.log().config().compaction());
     }
 
     /// Whether the log is in its backoff, which keeps the cleaner from retrying a busy owner in a tight loop.

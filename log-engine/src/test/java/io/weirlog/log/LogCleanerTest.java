@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -89,6 +90,31 @@ class LogCleanerTest {
         }
         damaged.log().close();
         good.log().close();
+    }
+
+    /// The cleaner reads the wall clock once for each inspection and each cleaning.
+    @Test
+    void oneRankingServesManyCleanings() throws Exception {
+        var logs = new ArrayList<LoneLog>();
+        var looks = new AtomicLong();
+        try (var cleaner = LogCleaner.withoutThreads(CLEANER, () -> TestLogs.NOW + looks.incrementAndGet(), () -> 0)) {
+            for (var i = 0; i < 6; i++) {
+                logs.add(filled("log" + i));
+                cleaner.add(logs.getLast());
+            }
+            assertTrue(cleaner.cleanNext());
+            cleaner.remove(logs.get(1).log());
+            logs.get(2).log().reconfigure(LogConfig.defaults());
+            looks.set(0);
+            assertTrue(cleaner.cleanNext());
+            assertEquals(2, looks.get());
+        }
+        var sizes = new ArrayList<Integer>();
+        for (var each : logs) {
+            sizes.add(TestLogs.readAll(each.log()).size());
+            each.log().close();
+        }
+        assertEquals(List.of(3, 100, 100, 3, 100, 100), sizes);
     }
 
     /// What was copied must stay comparable with its original.
