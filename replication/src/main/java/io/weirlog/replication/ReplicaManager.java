@@ -150,7 +150,9 @@ public final class ReplicaManager implements AutoCloseable {
                 new RepairQueue(),
                 new RepairQueue(Backfill.PER_DIRECTORY_MAX),
                 new BackfillRoom(
-                        config.room(), () -> hosts.values().stream().flatMap(host -> host.soundLog().stream())),
+                        config.room(),
+                        () -> hosts.values().stream().flatMap(host -> host.soundLog().stream()),
+                        clock::nanoTime),
                 () -> archiveCache,
                 () -> archiveGuard,
                 disks.watermarks,
