@@ -11,7 +11,8 @@ import java.util.concurrent.Executor;
 /// The threads that load old records for followers. Each data directory has its own, so a slow disk delays neither
 /// live records nor elections. The streams bound the queues: each asks for only a few loads at a time.
 final class BacklogThreads {
-    private static final int THREADS_PER_DIRECTORY = 4;
+    /// A disk may serve requests in order, so a sync waits for every load that has begun.
+    private static final int THREADS_PER_DIRECTORY = 1;
 
     private final HostedPartitions hosted;
     private final Execution.Pool withoutLog;

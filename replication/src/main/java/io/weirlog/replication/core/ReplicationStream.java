@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,12 @@ public final class ReplicationStream {
         /// An [Effect.Send] has completed; `next` is the first unsent offset.
         record Sent(TopicPartition partition, StreamSession session, Offset next, int bytes) implements Event {}
 
+        /// The disk of a pending send does not answer. The send stays pending, but reserves no credit or allowance.
+        record Stalled(Effect.Send send) implements Event {}
+
+        /// A pending send was not begun, so its partition queues again.
+        record Retry(Effect.Send send) implements Event {}
+
         /// The follower has processed this many bytes.
         ///
         /// @param windowBytesMax how far the memory of both brokers lets the window grow
@@ -108,6 +115,8 @@ public final class ReplicationStream {
         /// The queue from which its pending read was taken.
         @Nullable
         Queue readFrom;
+
+        boolean reserves;
 
         Lane(Event.Start start) {
             this.partition = start.partition();
@@ -169,6 +178,17 @@ public final class ReplicationStream {
         return lane != null && lane.session.equals(session);
     }
 
+    /// Returns whether the send is pending: neither answered nor cancelled.
+    public boolean awaits(Effect.Send send) {
+        return laneOf(send).isPresent();
+    }
+
+    private Optional<Lane> laneOf(Effect.Send send) {
+        return Optional.ofNullable(lanes.get(send.partition()))
+                .filter(lane ->
+                        lane.readFrom != null && lane.session.equals(send.session()) && lane.next.equals(send.from()));
+    }
+
     public List<Effect> step(Event event) {
         switch (event) { // No default: a new event must not compile until it is handled.
             case Event.Start start -> {
@@ -186,6 +206,8 @@ public final class ReplicationStream {
             }
             case Event.Stop(var partition) -> stop(partition);
             case Event.Sent sent -> onSent(sent);
+            case Event.Stalled(var send) -> laneOf(send).ifPresent(this::endReservation);
+            case Event.Retry(var send) -> laneOf(send).ifPresent(this::retry);
             case Event.Credit(var bytes, var windowBytesMax) -> {
                 if (bytes < 0 || bytes > window.inFlightBytes()) {
                     return List.of(new Effect.Violation(
@@ -235,11 +257,22 @@ public final class ReplicationStream {
         }
     }
 
+    private void retry(Lane lane) {
+        endRead(lane, 0);
+        enqueue(lane);
+    }
+
     private void endRead(Lane lane, int bytes) {
-        if (lane.readFrom != null) {
+        endReservation(lane);
+        allowedBytes -= throttled.equals(lane.readFrom) ? bytes : 0;
+        lane.readFrom = null;
+    }
+
+    private void endReservation(Lane lane) {
+        if (lane.readFrom != null && lane.reserves) {
             lane.readFrom.reads--;
-            allowedBytes += throttled.equals(lane.readFrom) ? shareBytes - bytes : 0;
-            lane.readFrom = null;
+            allowedBytes += throttled.equals(lane.readFrom) ? shareBytes : 0;
+            lane.reserves = false;
         }
     }
 
@@ -272,6 +305,7 @@ public final class ReplicationStream {
         for (var queue = nextQueue(); queue != null; queue = nextQueue()) {
             var lane = queue.waiting.removeFirst();
             lane.readFrom = queue;
+            lane.reserves = true;
             queue.reads++;
             allowedBytes -= queue.equals(throttled) ? shareBytes : 0;
             if (backlogs.remove(queue)) {

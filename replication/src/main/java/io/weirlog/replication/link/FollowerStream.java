@@ -77,7 +77,7 @@ public final class FollowerStream {
     ///
     /// @param quick runs work that never blocks
     /// @param reading runs work that may block on a disk
-    /// @param loading returns the threads that load backlogs from a partition's disk
+    /// @param loading returns the executor that loads a partition's backlog; the same one for all of a disk
     /// @param timer runs work that is delayed by a few milliseconds
     public record Threads(
             Executor quick, Executor reading, Function<TopicPartition, Executor> loading, DelayedTasks timer) {}

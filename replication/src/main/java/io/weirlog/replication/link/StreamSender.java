@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +34,7 @@ final class StreamSender {
     private final Leaders leaders;
     private final Outbound<ToFollower> outbound;
     private final ReplicationStream flow;
-    private final Threads threads;
+    private final BacklogLoads loads;
     private final Executor outbox;
     private final List<ToFollower> batch = new ArrayList<>();
     /// Progress updates to send at the end of the batch. One is dropped if its partition sends records, which carry the
@@ -81,7 +81,7 @@ final class StreamSender {
         this.leaders = leaders;
         this.outbound = outbound;
         this.flow = flow;
-        this.threads = threads;
+        this.loads = new BacklogLoads(threads.loading(), this::load, outbox, this::flow);
         this.outbox = outbox;
     }
 
@@ -90,14 +90,9 @@ final class StreamSender {
         if (closedSessions.size() < CLOSED_SESSIONS_MAX) {
             closedSessions.add(partition);
         }
-        inSession(partition, session, () -> flow(new ReplicationStream.Event.Stop(partition)));
-    }
-
-    /// Runs the task in the outbox, unless the session has ended by then.
-    private void inSession(TopicPartition partition, StreamSession session, Runnable task) {
         outbox.execute(() -> {
             if (flow.hasSession(partition, session)) {
-                task.run();
+                flow(new ReplicationStream.Event.Stop(partition));
             }
         });
     }
@@ -116,6 +111,7 @@ final class StreamSender {
     }
 
     void tick() {
+        loads.tick();
         backoff.tick().forEach(due -> say(due.partition(), due.message()));
         if (!spoke) {
             batch.add(new ToFollower.Heartbeat());
@@ -154,7 +150,8 @@ final class StreamSender {
         for (var event = events.poll(); event != null; event = events.poll()) {
             for (var effect : flow.step(event)) {
                 switch (effect) {
-                    case ReplicationStream.Effect.Send send when send.isCold() -> loadAside(send);
+                    case ReplicationStream.Effect.Send send
+                    when send.isCold() -> loads.start(send).ifPresent(events::add);
                     case ReplicationStream.Effect.Send send -> events.add(send(send));
                     case ReplicationStream.Effect.Violation(var message) -> {
                         LOG.warn("follower broker {}: {}", stream.follower(), message);
@@ -165,15 +162,6 @@ final class StreamSender {
                     }
                 }
             }
-        }
-    }
-
-    private void loadAside(ReplicationStream.Effect.Send send) {
-        var partition = send.partition();
-        try {
-            threads.loading().apply(partition).execute(() -> inSession(partition, send.session(), load(send)));
-        } catch (RejectedExecutionException e) {
-            LOG.debug("{} is not loaded during shutdown", partition, e);
         }
     }
 
@@ -192,9 +180,17 @@ final class StreamSender {
         } catch (LogClosedException e) {
             LOG.debug("{} was closed before its backlog was read", send.partition(), e);
         } catch (IOException | RuntimeException | VirtualMachineError e) {
-            return () -> flow(unreadable(send, e));
+            return answer(send, () -> unreadable(send, e));
         }
-        return () -> flow(send(send));
+        return answer(send, () -> send(send));
+    }
+
+    private Runnable answer(ReplicationStream.Effect.Send send, Supplier<ReplicationStream.Event> outcome) {
+        return () -> {
+            if (flow.awaits(send)) {
+                flow(outcome.get());
+            }
+        };
     }
 
     private ReplicationStream.Event unreadable(ReplicationStream.Effect.Send send, Throwable cause) {

@@ -86,6 +86,17 @@ class ReplicationStreamTest {
     }
 
     @Test
+    void aStalledSendIsChargedOnce() {
+        startMove();
+        var send = (Effect.Send) stream.step(new Event.Allowed(10)).getFirst();
+        stream.step(new Event.Stalled(send));
+        assertEquals(List.of(send), stream.step(new Event.Retry(send)));
+        stream.step(new Event.Stalled(send));
+        assertEquals(List.of(), sent(send, 10));
+        assertEquals(1, stream.step(new Event.Allowed(1)).size());
+    }
+
+    @Test
     void oneThatIsThrottledTakesNothingFromTheOthers() {
         startMove();
         var free = start(1, 30);

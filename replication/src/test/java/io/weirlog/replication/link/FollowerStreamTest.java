@@ -252,6 +252,52 @@ class FollowerStreamTest {
     }
 
     @Test
+    void aHungDiskLeavesItsCreditToTheOthers(@TempDir Path folder) throws Exception {
+        var hung = new ArrayDeque<Runnable>();
+        Executor hungDisk = hung::add;
+        try (var log = open(folder)) {
+            var stream = new FollowerStream(
+                    new BrokerId(3),
+                    new OnlyLog(log, copies, slices),
+                    outbound,
+                    new ReplicationStream.Limits(1 << 20, 1 << 10, true),
+                    new FollowerStream.Threads(
+                            Runnable::run,
+                            Runnable::run,
+                            id -> id.partition() < 20 ? hungDisk : Runnable::run,
+                            DelayedTasks.AT_ONCE),
+                    new FollowerStream.Shared(() -> {}, () -> 0, () -> 0));
+            for (var i = 0; i < 30; i++) {
+                stream.startSending(partition(i), SESSION, Offset.ZERO, new Offset(1), OUT_OF_SYNC);
+            }
+            for (var loaded = 0; loaded < 20; loaded++) {
+                stream.tick();
+                stream.tick();
+                sent.removeIf(ToFollower.Heartbeat.class::isInstance);
+                assertEquals(10 + loaded, sent.size());
+                assertEquals(4 - loaded % 4, hung.size());
+                hung.remove().run();
+            }
+            assertEquals(30, sent.size());
+            closeSent();
+        }
+    }
+
+    @Test
+    void aSessionThatStartsAgainDuringItsLoadSendsOnce(@TempDir Path folder) throws Exception {
+        var disk = new ArrayDeque<Runnable>();
+        try (var log = open(folder)) {
+            var stream = stream(log, 1 << 20, Runnable::run, disk::add);
+            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), IN_SYNC);
+            stream.startSending(PARTITION, SESSION, Offset.ZERO, new Offset(1), IN_SYNC);
+            disk.forEach(Runnable::run);
+            assertEquals(List.of(), ends);
+            assertEquals(1, sent.size());
+            closeSent();
+        }
+    }
+
+    @Test
     void onlySoManyCopiesWait(@TempDir Path folder) throws Exception {
         var tasks = new ArrayDeque<Runnable>();
         var partitions = FollowerStream.WAITING_WITH_COPIES_MAX + 10;
