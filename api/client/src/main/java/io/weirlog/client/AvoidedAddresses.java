@@ -33,6 +33,10 @@ final class AvoidedAddresses {
         failures.remove(address);
     }
 
+    synchronized void clear() {
+        failures.clear();
+    }
+
     /// Returns whether the address is not being avoided now.
     synchronized boolean isWorthTrying(Address address, long nowNanos) {
         var failed = failures.get(address);

@@ -13,6 +13,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.net.ConnectException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +67,12 @@ final class ClusterIdentity {
 
         @Override
         public void onHeaders(Metadata headers) {
-            identity = headers.get(HEADER);
+            var found = headers.get(HEADER);
+            if (!Objects.equals(found, identity)) {
+                identity = found;
+                // The brokers of a cluster that has replaced the old one looked foreign until now.
+                foreign.clear();
+            }
             super.onHeaders(headers);
         }
     }
@@ -91,6 +97,7 @@ final class ClusterIdentity {
             if (differs) {
                 call.cancel("another cluster", null);
             } else {
+                foreign.reached(address);
                 super.onHeaders(headers);
             }
         }
@@ -114,7 +121,7 @@ final class ClusterIdentity {
                 super.onClose(status, trailers);
                 return;
             }
-            if (!isForeign(address)) {
+            if (expected.equals(identity) && !isForeign(address)) {
                 foreign.failed(address, System.nanoTime());
                 LOG.warn(
                         "the advertised address {} leads to another cluster: if that lasts, set bootstrapOnly",
