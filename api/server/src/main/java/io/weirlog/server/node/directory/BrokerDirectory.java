@@ -45,6 +45,7 @@ public final class BrokerDirectory implements AutoCloseable {
                 throw new NodeStartException("data directory " + root
                         + " is in use by another Weirlog process: stop it, or give another in data.dirs");
             }
+            UnfinishedRepair.requireNone(root);
             var id = identify(root, owner);
             Files.createDirectories(partitionsIn(root));
             AtomicFile.syncDirectory(root);

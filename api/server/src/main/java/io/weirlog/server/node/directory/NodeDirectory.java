@@ -46,6 +46,7 @@ public final class NodeDirectory implements AutoCloseable {
                 throw new NodeStartException("data directory " + root
                         + " is in use by another Weirlog process: stop it, or give another with --data-dir");
             }
+            UnfinishedRepair.requireNone(root);
             var clusterId = identify(root, nodeId, wantedClusterId, makesCluster);
             Files.createDirectories(root.resolve("metadata"));
             // Sync the directory entries: if a crash lost them, the files below would be lost too.

@@ -68,11 +68,9 @@ public enum Loss {
         delete(partitions, DirectoryListing.GENERATION.asMatchPredicate());
         var result = partitions + " counts as an older copy";
         if (names.contains(Journal.FILE)) {
-            var copy = NodeFiles.unusedName(partitions, "copy");
             try (var in = STORAGE.openForRead(journal)) {
-                result += "; unreadable blocks of its journal: " + NodeCopy.salvage(in, copy);
+                result += "; unreadable blocks of its journal: " + NodeCopy.salvage(in, journal);
             }
-            STORAGE.rename(copy, journal);
         }
         delete(partitions, JournalMarker::isName);
         return result;

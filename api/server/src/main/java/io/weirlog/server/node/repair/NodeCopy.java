@@ -2,8 +2,10 @@ package io.weirlog.server.node.repair;
 
 import static io.weirlog.server.node.repair.NodeFiles.STORAGE;
 
+import io.weirlog.common.DirectoryLock;
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.server.node.directory.UnfinishedRepair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,25 +31,50 @@ public final class NodeCopy {
         if (to.startsWith(from)) {
             throw new IOException(target + " is within " + source);
         }
-        NodeFiles.locked(List.of(from, to), () -> {
-            if (exists
-                    && !(Files.isDirectory(from)
-                            && Files.isDirectory(to)
-                            && NodeFiles.contentOf(to).isEmpty())) {
-                throw new IOException(target + " exists: first run `weirlog disk set-aside " + target + "`");
+        boolean fills = exists && NodeFiles.isDataDirectory(from);
+        if (fills && isEmpty(to)) {
+            // A new volume has no lock files yet, so nothing would keep a node from starting on it.
+            for (var name : NodeFiles.LOCKS) {
+                new DirectoryLock(to.resolve(name)).close();
             }
-            var parent = exists ? to : SmallFiles.directoryOf(to);
-            var staged = NodeFiles.unusedName(parent, "copy");
-            copyTree(from, staged);
-            if (exists) {
-                NodeFiles.moveContent(staged, to);
-                Files.delete(staged);
-            } else {
-                Files.move(staged, to);
-            }
-            STORAGE.syncDirectory(parent);
-            return to;
-        });
+        }
+        // The given paths count too, because a symbolic link may lead out of a node's directory.
+        NodeFiles.locked(
+                List.of(
+                        from,
+                        to,
+                        source.toAbsolutePath().normalize(),
+                        target.toAbsolutePath().normalize()),
+                () -> {
+                    UnfinishedRepair.requireNone(from);
+                    UnfinishedRepair.requireNone(to);
+                    if (exists && !(Files.isDirectory(from) && isEmpty(to))) {
+                        throw new IOException(target + " exists: first run `weirlog disk set-aside " + target + "`");
+                    }
+                    if (exists && !fills && !STORAGE.list(to).isEmpty()) {
+                        throw new IOException(source + " is not a whole data directory: give its copy a new name");
+                    }
+                    var parent = fills ? to : SmallFiles.directoryOf(to);
+                    var staged = NodeFiles.unusedName(parent, "copy");
+                    copyTree(from, staged);
+                    if (fills) {
+                        var whole = Files.move(staged, to.resolve(UnfinishedRepair.NAME));
+                        STORAGE.syncDirectory(to);
+                        NodeFiles.moveContent(whole, to);
+                        Files.delete(whole);
+                    } else {
+                        if (exists) {
+                            Files.delete(to);
+                        }
+                        Files.move(staged, to);
+                    }
+                    STORAGE.syncDirectory(parent);
+                    return to;
+                });
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        return Files.isDirectory(directory) && NodeFiles.contentOf(directory).isEmpty();
     }
 
     /// Keeps the files' times, because retention may use them.
@@ -63,8 +90,11 @@ public final class NodeCopy {
         }
     }
 
-    /// Copies a file with zeros in place of its unreadable blocks, and returns their number.
-    static int salvage(Storage.ReadableFile from, Path to) throws IOException {
+    /// Replaces a file by a copy with zeros for its unreadable blocks, and returns their number. An original with such
+    /// blocks is kept as a stray, because the errors may pass.
+    static int salvage(Storage.ReadableFile from, Path file) throws IOException {
+        var parent = SmallFiles.directoryOf(file);
+        var to = NodeFiles.unusedName(parent, "copy");
         int unreadable = 0;
         try (var out = STORAGE.openForWrite(to)) {
             for (long at = 0, size = from.sizeBytes(); at < size; at += BLOCK_BYTES) {
@@ -79,6 +109,10 @@ public final class NodeCopy {
             }
             out.syncData();
         }
+        if (unreadable > 0) {
+            Files.createLink(NodeFiles.unusedName(parent, NodeFiles.nameOf(file)), file);
+        }
+        STORAGE.rename(to, file);
         return unreadable;
     }
 }

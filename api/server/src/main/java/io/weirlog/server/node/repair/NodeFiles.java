@@ -18,7 +18,7 @@ final class NodeFiles {
     static final String PARTITIONS = "partitions";
     static final String REMOVED = "[a-z-]+\\.removed\\d+";
 
-    private static final List<String> LOCKS = List.of("node.lock", "data.lock");
+    static final List<String> LOCKS = List.of("node.lock", "data.lock");
 
     private NodeFiles() {}
 
@@ -55,12 +55,16 @@ final class NodeFiles {
     static String placeOf(Path path) throws IOException {
         return upwards(path)
                 .filter(directory -> !nameOf(directory).matches(REMOVED))
-                .filter(directory -> Stream.concat(LOCKS.stream(), Stream.of("node.properties", "data.properties"))
-                        .anyMatch(name -> Files.exists(directory.resolve(name))))
+                .filter(NodeFiles::isDataDirectory)
                 .findFirst()
                 .orElseThrow(() -> new IOException(path + " is in no data directory"))
                 .relativize(path)
                 .toString();
+    }
+
+    static boolean isDataDirectory(Path directory) {
+        return Stream.concat(LOCKS.stream(), Stream.of("node.properties", "data.properties"))
+                .anyMatch(name -> Files.exists(directory.resolve(name)));
     }
 
     /// Lists a directory without the entries that stay with a volume.

@@ -4,6 +4,7 @@ import static io.weirlog.server.node.repair.NodeFiles.STORAGE;
 
 import io.weirlog.log.storage.SmallFiles;
 import io.weirlog.replication.directory.StrayDirectories;
+import io.weirlog.server.node.directory.UnfinishedRepair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +20,7 @@ public final class SetAside {
         var place = NodeFiles.placeOf(path);
         return NodeFiles.locked(List.of(path), () -> {
             if (place.isEmpty()) {
-                var aside = Files.createDirectory(NodeFiles.unusedName(path, "all"));
-                NodeFiles.moveContent(path, aside);
-                return aside;
+                return moveAll(path);
             }
             if (place.matches("partitions/(journal|[^/]+-\\d+)")) {
                 return StrayDirectories.quarantine(STORAGE, SmallFiles.directoryOf(path), NodeFiles.nameOf(path));
@@ -35,6 +34,23 @@ public final class SetAside {
         });
     }
 
+    /// Also reunites the entries that an interrupted repair has left in two places.
+    private static Path moveAll(Path root) throws IOException {
+        var staged = Files.createDirectories(root.resolve(UnfinishedRepair.NAME));
+        STORAGE.syncDirectory(root);
+        try {
+            NodeFiles.moveContent(root, staged);
+        } catch (IOException e) {
+            // An entry that is a mount point never moves, so a repetition would not help.
+            NodeFiles.moveContent(staged, root);
+            Files.delete(staged);
+            throw e;
+        }
+        var aside = Files.move(staged, NodeFiles.unusedName(root, "all"));
+        STORAGE.syncDirectory(root);
+        return aside;
+    }
+
     /// Renames an entry of a directory whose lock the caller holds, and returns the new path.
     public static Path rename(Path path) throws IOException {
         var parent = SmallFiles.directoryOf(path.toAbsolutePath());
@@ -46,7 +62,9 @@ public final class SetAside {
     /// Deletes something that a node or an operator has set aside. The node may run.
     public static void delete(Path given) throws IOException {
         var path = given.toRealPath();
-        if (!NodeFiles.placeOf(path).matches("(partitions/[^/]+\\.stray\\d*|" + NodeFiles.REMOVED + ")(/.*)?")) {
+        var place = NodeFiles.placeOf(path);
+        if (place.startsWith(UnfinishedRepair.NAME)
+                || !place.matches("(partitions/[^/]+\\.stray\\d*|" + NodeFiles.REMOVED + ")(/.*)?")) {
             throw new IOException(given + " is not set aside: only *.stray and *.removed can be deleted");
         }
         try (var tree = Files.walk(path)) {

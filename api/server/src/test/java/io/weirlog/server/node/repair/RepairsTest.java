@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.DirectoryLock;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.server.NodeStartException;
+import io.weirlog.server.node.directory.NodeDirectory;
+import io.weirlog.server.node.directory.UnfinishedRepair;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -14,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -47,6 +52,9 @@ class RepairsTest {
             var link = Files.createSymbolicLink(data.resolveSibling("link"), log);
             assertRefused("stop it first", () -> SetAside.move(link));
             assertRefused("stop it first", () -> NodeCopy.copy(data, data.resolveSibling("copy")));
+            var linked = Files.createSymbolicLink(
+                    data.resolve("metadata"), Files.createDirectory(data.resolveSibling("ssd")));
+            assertRefused("stop it first", () -> NodeCopy.copy(linked, data.resolveSibling("copy")));
             assertRefused("stop it first", () -> Loss.ENDS.accept(data));
         }
     }
@@ -77,6 +85,29 @@ class RepairsTest {
     }
 
     @Test
+    void aHalfMovedDirectoryIsRefusedUntilItIsReunited() throws IOException {
+        var half = Files.createDirectory(data.resolve(UnfinishedRepair.NAME));
+        Files.move(data.resolve("data.properties"), half.resolve("data.properties"));
+        var start = assertThrows(
+                NodeStartException.class, () -> NodeDirectory.open(data, new BrokerId(1), Optional.empty(), true));
+        assertTrue(start.toString().contains("interrupted"), start::toString);
+        assertRefused("interrupted", () -> NodeCopy.copy(data, data.resolveSibling("copy")));
+        assertRefused("not set aside", () -> SetAside.delete(half));
+        assertEquals(List.of("data.properties", "partitions"), NodeFiles.contentOf(SetAside.move(data)));
+        assertFalse(Files.exists(half));
+    }
+
+    @Test
+    void aPartReplacesAnEmptyFolderButFillsNoVolume() throws IOException {
+        var empty = Files.createDirectory(log.resolveSibling("b-0"));
+        NodeCopy.copy(log, empty);
+        assertEquals(List.of(SEGMENT), NodeFiles.STORAGE.list(empty));
+        var volume = Files.createDirectory(data.resolveSibling("volume"));
+        Files.createFile(volume.resolve("data.lock"));
+        assertRefused("not a whole", () -> NodeCopy.copy(log, volume));
+    }
+
+    @Test
     void deletedRecordsStayDeleted() throws IOException {
         var start = Files.writeString(log.resolve("log-start-offset"), "0\n7\n");
         Loss.START.accept(log);
@@ -95,9 +126,10 @@ class RepairsTest {
 
     @Test
     void unreadableBlocksBecomeZeros() throws IOException {
-        var copy = data.resolve("copy");
-        assertEquals(1, NodeCopy.salvage(new BadFirstBlock(4097), copy));
-        assertEquals("\0".repeat(4096) + "x", Files.readString(copy));
+        var journal = Files.writeString(log.resolveSibling("journal"), "original");
+        assertEquals(1, NodeCopy.salvage(new BadFirstBlock(4097), journal));
+        assertEquals("\0".repeat(4096) + "x", Files.readString(journal));
+        assertEquals("original", Files.readString(log.resolveSibling("journal.stray1")));
     }
 
     private record BadFirstBlock(long sizeBytes) implements Storage.ReadableFile {
