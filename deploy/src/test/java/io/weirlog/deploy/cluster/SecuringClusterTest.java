@@ -57,7 +57,10 @@ class SecuringClusterTest {
 
     /// On a busy machine a broker may be silent for longer than a session lasts by default.
     private static final List<String> SETTINGS = List.of(
-            "kafka.port=" + KAFKA_PORT, "broker.session.timeout.ms=60000", "group.initial.rebalance.delay.ms=0");
+            "kafka.port=" + KAFKA_PORT,
+            "broker.session.timeout.ms=60000",
+            "group.initial.rebalance.delay.ms=0",
+            "broker.rack=one");
 
     private final String network = "127.77." + Networks.claim();
     private final EchoLoad orders = new EchoLoad("orders", PARTITIONS);
