@@ -93,7 +93,7 @@ record BackupOperator(SimSite site) {
 
     private MetadataImage source(String name) {
         var origin = site.topic(name).archive().origin().orElseThrow();
-        return new CheckpointPort(site.store.ever, origin.backup()).at(Instant.ofEpochMilli(origin.checkpointMillis()));
+        return new CheckpointPort(site.store.ever, origin.backup()).of(origin.checkpoint());
     }
 
     /// Returns the records of the checkpoint's heads, whose ranges the result must state.

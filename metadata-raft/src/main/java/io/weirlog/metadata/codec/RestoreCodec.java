@@ -3,9 +3,11 @@ package io.weirlog.metadata.codec;
 import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.core.RestoreLog;
+import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.ClusterRestore;
 import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicOrigin;
+import io.weirlog.storage.v1.CheckpointIdRecord;
 import io.weirlog.storage.v1.ClusterRestoreRecord;
 import io.weirlog.storage.v1.RecordRestoreRecord;
 import io.weirlog.storage.v1.RestoreStepRecord;
@@ -23,7 +25,7 @@ final class RestoreCodec {
     static TopicOriginRecord encoded(TopicOrigin origin) {
         var record = TopicOriginRecord.newBuilder()
                 .setBackup(origin.backup())
-                .setCheckpointMillis(origin.checkpointMillis())
+                .setCheckpoint(encoded(origin.checkpoint()))
                 .setSourceName(origin.sourceName())
                 .setSource(ArchiveCodec.encoded(new TopicArchive(origin.source(), origin.heads(), Optional.empty())))
                 .setFinished(origin.finished());
@@ -34,7 +36,7 @@ final class RestoreCodec {
     static ClusterRestoreRecord encoded(ClusterRestore restore) {
         var record = ClusterRestoreRecord.newBuilder()
                 .setBackup(restore.backup())
-                .setCheckpointMillis(restore.checkpointMillis())
+                .setCheckpoint(encoded(restore.checkpoint()))
                 .addAllEntries(restore.entries())
                 .setHasAllEntries(restore.hasAllEntries());
         restore.deletedTopics().forEach(id -> record.addDeletedTopics(Fields.bytes(id)));
@@ -50,8 +52,8 @@ final class RestoreCodec {
     static RestoreStepRecord encoded(RestoreStep step) {
         var record = RestoreStepRecord.newBuilder();
         switch (step) {
-            case RestoreStep.Begun(var backup, var millis) ->
-                record.getBegunBuilder().setBackup(backup).setCheckpointMillis(millis);
+            case RestoreStep.Begun(var backup, var checkpoint) ->
+                record.getBegunBuilder().setBackup(backup).setCheckpoint(encoded(checkpoint));
             case RestoreStep.Entries(var backup, var fingerprints, var last) ->
                 record.getEntriesBuilder()
                         .setBackup(backup)
@@ -62,12 +64,24 @@ final class RestoreCodec {
         return record.build();
     }
 
+    private static CheckpointIdRecord encoded(CheckpointId id) {
+        return CheckpointIdRecord.newBuilder()
+                .setMetadataIndex(id.metadataIndex())
+                .setMillis(id.millis())
+                .setRandom(id.random())
+                .build();
+    }
+
+    private static CheckpointId checkpoint(CheckpointIdRecord record) {
+        return new CheckpointId(record.getMetadataIndex(), record.getMillis(), record.getRandom());
+    }
+
     static TopicOrigin origin(TopicOriginRecord record) throws MalformedRecordException {
         var source = ArchiveCodec.archive(record.getSource());
         var folders = Fields.list(record.getFoldersList(), Fields::topicId);
         return new TopicOrigin(
                 record.getBackup(),
-                record.getCheckpointMillis(),
+                checkpoint(record.getCheckpoint()),
                 source.id(),
                 record.getSourceName(),
                 source.heads(),
@@ -84,7 +98,7 @@ final class RestoreCodec {
             }
             restores.add(new ClusterRestore(
                     record.getBackup(),
-                    record.getCheckpointMillis(),
+                    checkpoint(record.getCheckpoint()),
                     TreePSet.from(record.getEntriesList()),
                     record.getHasAllEntries(),
                     deleted));
@@ -103,7 +117,8 @@ final class RestoreCodec {
         return switch (record.getStepCase()) {
             case BEGUN ->
                 new RestoreStep.Begun(
-                        record.getBegun().getBackup(), record.getBegun().getCheckpointMillis());
+                        record.getBegun().getBackup(),
+                        checkpoint(record.getBegun().getCheckpoint()));
             case ENTRIES ->
                 new RestoreStep.Entries(entries.getBackup(), entries.getEntriesList(), entries.getHasAllEntries());
             case FINISHED_TOPIC -> new RestoreStep.TopicFinished(Fields.topicId(record.getFinishedTopic()));

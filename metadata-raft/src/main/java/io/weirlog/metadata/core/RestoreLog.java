@@ -22,7 +22,7 @@ public record RestoreLog(List<ClusterRestore> all) {
     }
 
     RestoreLog after(RestoreStep.Begun step) {
-        var begun = ClusterRestore.begun(step.backup(), step.checkpointMillis());
+        var begun = ClusterRestore.begun(step.backup(), step.checkpoint());
         if (of(step.backup()).isEmpty()) {
             return new RestoreLog(Stream.concat(all.stream(), Stream.of(begun))
                     .skip(all.size() < MetadataLimits.RESTORES_MAX ? 0 : 1)
@@ -30,14 +30,10 @@ public record RestoreLog(List<ClusterRestore> all) {
         }
         return changed(
                 step.backup(),
-                one -> one.checkpointMillis() == step.checkpointMillis()
+                one -> one.checkpoint().equals(step.checkpoint())
                         ? one
                         : new ClusterRestore(
-                                one.backup(),
-                                step.checkpointMillis(),
-                                one.entries(),
-                                one.hasAllEntries(),
-                                TreePSet.empty()));
+                                one.backup(), step.checkpoint(), one.entries(), one.hasAllEntries(), TreePSet.empty()));
     }
 
     RestoreLog after(RestoreStep.Entries step) {
@@ -45,7 +41,7 @@ public record RestoreLog(List<ClusterRestore> all) {
                 step.backup(),
                 one -> new ClusterRestore(
                         one.backup(),
-                        one.checkpointMillis(),
+                        one.checkpoint(),
                         step.last() ? TreePSet.<Long>empty() : one.entries().plusAll(step.fingerprints()),
                         step.last(),
                         one.deletedTopics()));
@@ -62,7 +58,7 @@ public record RestoreLog(List<ClusterRestore> all) {
                                 ? one
                                 : new ClusterRestore(
                                         one.backup(),
-                                        one.checkpointMillis(),
+                                        one.checkpoint(),
                                         one.entries(),
                                         one.hasAllEntries(),
                                         one.deletedTopics().plus(origin.source().value()))))

@@ -9,12 +9,12 @@ import org.pcollections.TreePSet;
 /// @param deletedTopics the backup's ids of the topics that were restored and later deleted
 public record ClusterRestore(
         String backup,
-        long checkpointMillis,
+        CheckpointId checkpoint,
         TreePSet<Long> entries,
         boolean hasAllEntries,
         TreePSet<UUID> deletedTopics) {
-    public static ClusterRestore begun(String backup, long checkpointMillis) {
-        return new ClusterRestore(backup, checkpointMillis, TreePSet.empty(), false, TreePSet.empty());
+    public static ClusterRestore begun(String backup, CheckpointId checkpoint) {
+        return new ClusterRestore(backup, checkpoint, TreePSet.empty(), false, TreePSet.empty());
     }
 
     public boolean hasEntry(long fingerprint) {

@@ -16,7 +16,7 @@ import org.pcollections.TreePMap;
 /// @param finished whether the topic's records and its readers' offsets are restored
 public record TopicOrigin(
         String backup,
-        long checkpointMillis,
+        CheckpointId checkpoint,
         TopicId source,
         String sourceName,
         Map<Integer, ArchiveHead> heads,
@@ -34,13 +34,11 @@ public record TopicOrigin(
     }
 
     public TopicOrigin withEndsOf(Map<Integer, ArchiveHead> restored) {
-        return new TopicOrigin(backup, checkpointMillis, source, sourceName, ends(restored), folders, finished);
+        return new TopicOrigin(backup, checkpoint, source, sourceName, ends(restored), folders, finished);
     }
 
     public TopicOrigin asFinished() {
-        return finished
-                ? this
-                : new TopicOrigin(backup, checkpointMillis, source, sourceName, ends(heads), folders, true);
+        return finished ? this : new TopicOrigin(backup, checkpoint, source, sourceName, ends(heads), folders, true);
     }
 
     private static Map<Integer, ArchiveHead> ends(Map<Integer, ArchiveHead> heads) {

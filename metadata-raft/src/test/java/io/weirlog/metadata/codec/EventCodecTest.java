@@ -16,6 +16,7 @@ import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.metadata.core.MetadataState;
 import io.weirlog.metadata.core.RandomCommands;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.ControllerImage;
 import io.weirlog.metadata.image.Cordon;
 import io.weirlog.metadata.image.Endpoint;
@@ -101,7 +102,7 @@ class EventCodecTest {
                 new MetadataEvent.ArchiveHeadChanged(new TopicPartition(TOPIC, 2), CodecTest.head("a/b")),
                 new MetadataEvent.ArchivePrefixesChanged("new", List.of("old")),
                 new MetadataEvent.ArchivesForgotten(0),
-                new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", 5)),
+                new MetadataEvent.RestoreAdvanced(new RestoreStep.Begun("old", new CheckpointId(4, 5, -6))),
                 new MetadataEvent.RestoreAdvanced(new RestoreStep.Entries("old", List.of(-1L, 2L), true)),
                 new MetadataEvent.RestoreAdvanced(new RestoreStep.TopicFinished(TOPIC)),
                 new MetadataEvent.RebalanceChanged(CodecTest.REBALANCE),

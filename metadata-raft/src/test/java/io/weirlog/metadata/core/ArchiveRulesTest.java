@@ -19,6 +19,7 @@ import io.weirlog.metadata.command.NewTopic;
 import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
+import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.TopicOrigin;
 import java.util.List;
 import java.util.Map;
@@ -207,7 +208,8 @@ class ArchiveRulesTest {
     @Test
     void aRecordedRestoreKeepsItsEndsAndLeavesADeletedTopicItsFolder() throws Exception {
         var source = new TopicId(new UUID(9, 9));
-        var origin = Optional.of(new TopicOrigin("old", 7, source, "t", Map.of(), List.of(source), false));
+        var origin = Optional.of(
+                new TopicOrigin("old", new CheckpointId(1, 7, 0), source, "t", Map.of(), List.of(source), false));
         Supplier<ArchiveRequest> restore = () -> new ArchiveRequest.RestoreTopic(
                 topic("t"), source, Map.of(0, head("old/m", 5, 99)), FIRST.next(), 0, origin);
         cluster.accepted(Commands.delete("t"));
@@ -238,7 +240,9 @@ class ArchiveRulesTest {
         beginRestore();
         cluster.accepted(command(add));
         cluster.accepted(new MetadataCommand.AlterAccess(Commands.request(), new AccessRequest.DeleteRole("r")));
-        for (var step : List.of(new RestoreStep.Begun("old", 8), new RestoreStep.Entries("old", List.of(), true))) {
+        for (var step : List.of(
+                new RestoreStep.Begun("old", new CheckpointId(2, 7, 0)),
+                new RestoreStep.Entries("old", List.of(), true))) {
             cluster.accepted(command(new ArchiveRequest.RecordRestore(step, Optional.empty())));
             cluster.accepted(command(add));
             assertFalse(cluster.state().access().roles().exists("r"));
@@ -248,7 +252,8 @@ class ArchiveRulesTest {
 
     private void beginRestore() {
         cluster.accepted(new MetadataCommand.FinalizeFeatureLevel(Commands.request(), 4));
-        cluster.accepted(command(new ArchiveRequest.RecordRestore(new RestoreStep.Begun("old", 7), Optional.empty())));
+        cluster.accepted(command(new ArchiveRequest.RecordRestore(
+                new RestoreStep.Begun("old", new CheckpointId(1, 7, 0)), Optional.empty())));
     }
 
     private void assertSnapshotHasAll() throws Exception {

@@ -19,6 +19,7 @@ import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.command.RestoreStep;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.BrokerImage;
+import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.FeatureRange;
 import io.weirlog.metadata.image.HistoryPosition;
 import io.weirlog.metadata.image.PartitionImage;
@@ -211,7 +212,7 @@ public final class RandomOperations {
 
     private RestoreStep restoreStep(MetadataState state) {
         var steps = new ArrayList<RestoreStep>();
-        steps.add(new RestoreStep.Begun("old", random.nextInt(1, 3)));
+        steps.add(new RestoreStep.Begun("old", new CheckpointId(1, random.nextInt(1, 3), 0)));
         steps.add(new RestoreStep.Entries("old", some(List.of(1L, 2L, 3L)), random.nextBoolean()));
         state.topics().byNames().forEach(topic -> steps.add(new RestoreStep.TopicFinished(topic.id())));
         return any(steps);

@@ -46,12 +46,15 @@ final class QueueRights {
                             : identity()),
             Rpc.changing(
                     QueueServiceGrpc.getCreateQueueMethod(),
-                    CONFIGURE,
+                    CONFIGURE + ", and READ for its offsets",
                     request -> configure(
                             request.getQueue(),
-                            request.getTopicsCount() == 0
-                                    ? Stream.of(request.getQueue())
-                                    : request.getTopicsList().stream().map(QueueTopic::getTopic),
+                            Stream.concat(
+                                    request.getTopicsCount() == 0
+                                            ? Stream.of(request.getQueue())
+                                            : request.getTopicsList().stream().map(QueueTopic::getTopic),
+                                    Stream.of(request.getSettings().getDeadTopic())
+                                            .filter(_ -> request.getLetterOffsetsCount() > 0)),
                             request.getSettings())),
             Rpc.changing(
                     QueueServiceGrpc.getAlterQueueMethod(),

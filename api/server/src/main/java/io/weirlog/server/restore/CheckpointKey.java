@@ -1,5 +1,6 @@
 package io.weirlog.server.restore;
 
+import io.weirlog.metadata.image.CheckpointId;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,6 +30,11 @@ record CheckpointKey(String text, long millis) {
     long index() {
         int start = text.lastIndexOf('/') + 1;
         return Long.parseUnsignedLong(text, start, text.indexOf('-', start), 10);
+    }
+
+    CheckpointId id() {
+        return new CheckpointId(
+                index(), millis, Integer.parseUnsignedInt(text.substring(text.lastIndexOf('-') + 1), 16));
     }
 
     Instant time() {

@@ -27,7 +27,7 @@ record EntryRestore(ClusterCalls calls, RestoreSource source, MetadataImage clus
     /// A failure here ends the restore, because a missing deny rule would expose records.
     void restoreRights() {
         if (source.repeated(cluster).isEmpty()) {
-            record(new RestoreStep.Begun(source.backup().name(), source.checkpointMillis()));
+            record(new RestoreStep.Begun(source.backup().name(), source.checkpointId()));
         }
         entries.present().stream()
                 .gather(Gatherers.windowFixed(FINGERPRINTS_PER_COMMAND))

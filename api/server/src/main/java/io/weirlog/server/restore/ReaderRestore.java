@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 /// Restores the positions of one group or queue in the pending topics. If that fails, these topics fail.
 final class ReaderRestore {
     /// This many positions keep a commit below 1 MiB, even if each has a note of 4 KiB.
-    private static final int POSITIONS_PER_REQUEST = 200;
+    static final int POSITIONS_PER_REQUEST = 200;
 
     private final ClusterCalls calls;
     private final Function<ByteString, Optional<TopicRestore>> lookup;
@@ -203,6 +203,7 @@ final class ReaderRestore {
                         .setQueue(reader.getName())
                         .addAllTopics(added)
                         .setSettings(settings)
+                        .putAllLetterOffsets(LetterRestore.offsets(calls, packed.unpack(), image))
                         .setRequestId(Uuids.bytes(UUID.randomUUID()))
                         .build());
     }
@@ -257,18 +258,6 @@ final class ReaderRestore {
             }
             calls.call(QueueServiceGrpc.getSeekQueueMethod(), request.build());
         }
-    }
-
-    /// Restores the positions in a dead topic that is no longer pending.
-    void seekEarlierLetters(MetadataImage image) {
-        if (reader.getQueueSettings().getDeadTopic().isEmpty()) {
-            return;
-        }
-        var pending = topics().map(TopicRestore::name).collect(Collectors.toSet());
-        describeQueue().stream()
-                .flatMap(queue -> LetterRestore.seeks(packed.unpack(), queue, pending, image).stream())
-                .gather(Gatherers.windowFixed(POSITIONS_PER_REQUEST))
-                .forEach(seeks -> LetterRestore.apply(calls, reader.getName(), seeks));
     }
 
     private Optional<DescribeQueueResponse> describeQueue() {

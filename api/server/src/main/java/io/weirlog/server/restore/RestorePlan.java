@@ -58,15 +58,15 @@ record RestorePlan(
                 .archives()
                 .restores()
                 .of(source.backup().name())
-                .map(ClusterRestore::checkpointMillis)
-                .filter(millis -> source.isWhole() && !source.repeats(millis));
+                .map(ClusterRestore::checkpoint)
+                .filter(begun -> source.isWhole() && !source.repeats(begun));
         if (earlier.isPresent()
                 && plans.stream()
                         .anyMatch(plan ->
-                                plan.origin().map(TopicOrigin::checkpointMillis).equals(earlier))) {
-            throw RestoreProblems.refused(
-                    "this backup was restored from the checkpoint of " + Instant.ofEpochMilli(earlier.get())
-                            + ": give that time, name one topic, or delete the restored topics first");
+                                plan.origin().map(TopicOrigin::checkpoint).equals(earlier))) {
+            throw RestoreProblems.refused("this backup was restored from the checkpoint of "
+                    + Instant.ofEpochMilli(earlier.get().millis())
+                    + ": give that time, name one topic, or delete the restored topics first");
         }
     }
 

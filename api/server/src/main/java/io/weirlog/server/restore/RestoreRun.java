@@ -148,7 +148,6 @@ final class RestoreRun {
                         && reader.attempt(() -> {
                             if (!plan.source().isOwn()) {
                                 reader.createQueue(context.image(), this::note);
-                                reader.seekEarlierLetters(context.image());
                                 reader.restoreConfigurers(
                                         context.image().featureLevel(),
                                         plan.entries().isPresent());

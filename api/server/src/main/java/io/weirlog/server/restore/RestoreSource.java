@@ -6,6 +6,7 @@ import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.FeatureGate;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.core.TopicNames;
+import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.ClusterRestore;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
@@ -44,18 +45,16 @@ record RestoreSource(
         boolean own = cluster.archivePrefix().equals(Optional.of(backup.name()));
         validate(request, own, cluster);
         var keys = backup.checkpoints();
-        if (outlivesCheckpoint(backup, keys, cluster, request, own)) {
+        var begun = begunWith(backup, cluster, request);
+        var candidates = begun.map(id -> candidates(keys, id, at(request))).orElse(keys);
+        if (outlivesCheckpoint(backup, candidates, cluster, request, own)) {
             return find(backup, cluster, request.toBuilder().clearAt().build(), notes);
         }
         if (own && !request.hasAt()) {
             return new RestoreSource(request, backup, true, keys, backup.newest(keys, notes), cluster, Map.of());
         }
-        var candidates = keys;
-        var begun = begunAt(backup, cluster, request).filter(_ -> !request.hasAt());
-        if (begun.isPresent() && keys.stream().anyMatch(key -> key.millis() == begun.get())) {
-            candidates = upTo(keys, begun.get());
-        } else if (begun.isPresent()) {
-            notes.accept("the checkpoint of " + Instant.ofEpochMilli(begun.get())
+        if (begun.isPresent() && !request.hasAt() && isGone(keys, begun.get())) {
+            notes.accept("the checkpoint of " + Instant.ofEpochMilli(begun.get().millis())
                     + " is gone, so the restore continues with the newest");
         }
         var chosen = choose(backup, candidates, at(request), notes);
@@ -74,13 +73,19 @@ record RestoreSource(
                 PartitionEnds.byPartition(chosen.body().getEnds().getLaggingList()));
     }
 
-    /// Returns the keys that end with the checkpoint of this time. Comparing times is not enough: after a clock was set
-    /// back, a newer checkpoint has an earlier time.
-    static List<CheckpointKey> upTo(List<CheckpointKey> keys, long millis) {
-        int last = keys.stream().map(CheckpointKey::millis).toList().lastIndexOf(millis);
-        return keys.subList(0, last + 1).stream()
-                .filter(key -> key.millis() <= millis)
+    /// Returns the keys without those that would displace the checkpoint of a begun restore. After a clock was set
+    /// back, a newer checkpoint has the same time or an earlier one. `at` can still name other times.
+    static List<CheckpointKey> candidates(List<CheckpointKey> keys, CheckpointId begun, Optional<Instant> at) {
+        if (at.isPresent() ? at.get().toEpochMilli() < begun.millis() : isGone(keys, begun)) {
+            return keys;
+        }
+        return keys.stream()
+                .filter(key -> !key.id().isAfter(begun) || (at.isPresent() && key.millis() > begun.millis()))
                 .toList();
+    }
+
+    private static boolean isGone(List<CheckpointKey> keys, CheckpointId id) {
+        return keys.stream().map(CheckpointKey::id).noneMatch(id::equals);
     }
 
     /// Returns the last sound checkpoint that is not after `at`.
@@ -107,19 +112,23 @@ record RestoreSource(
                 .map(Instant::toEpochMilli)
                 .flatMap(millis -> cluster.topic(targetName(request))
                         .flatMap(topic -> origin(topic, backup, request))
-                        .filter(origin -> !origin.finished() && origin.checkpointMillis() <= millis)
+                        .filter(origin ->
+                                !origin.finished() && origin.checkpoint().millis() <= millis)
                         .filter(origin -> keys.stream()
-                                .noneMatch(key ->
-                                        key.millis() <= millis && (!own || key.millis() >= origin.checkpointMillis()))))
+                                .noneMatch(key -> key.millis() <= millis
+                                        && (!own
+                                                || key.millis()
+                                                        >= origin.checkpoint().millis()))))
                 .isPresent();
     }
 
-    private static Optional<Long> begunAt(BackupFolder backup, MetadataImage cluster, RestoreRequest request) {
+    private static Optional<CheckpointId> begunWith(
+            BackupFolder backup, MetadataImage cluster, RestoreRequest request) {
         return request.getTopic().isEmpty()
-                ? cluster.state().archives().restores().of(backup.name()).map(ClusterRestore::checkpointMillis)
+                ? cluster.state().archives().restores().of(backup.name()).map(ClusterRestore::checkpoint)
                 : cluster.topic(targetName(request))
                         .flatMap(topic -> origin(topic, backup, request))
-                        .map(TopicOrigin::checkpointMillis);
+                        .map(TopicOrigin::checkpoint);
     }
 
     private static Optional<TopicOrigin> origin(TopicImage topic, BackupFolder backup, RestoreRequest request) {
@@ -187,14 +196,14 @@ record RestoreSource(
         return isOwn && !request.hasAt();
     }
 
-    long checkpointMillis() {
-        return checkpoint.map(chosen -> chosen.key().millis()).orElse(0L);
+    CheckpointId checkpointId() {
+        return checkpoint.map(chosen -> chosen.key().id()).orElse(CheckpointId.NONE);
     }
 
-    /// Returns whether this request repeats a restore from the checkpoint of that time, which may be gone since.
-    boolean repeats(long millis) {
+    /// Returns whether this request repeats a restore from that checkpoint, which may be gone since.
+    boolean repeats(CheckpointId begun) {
         return at(request)
-                .map(at -> checkpointMillis() <= millis && millis <= at.toEpochMilli())
+                .map(at -> !checkpointId().isAfter(begun) && begun.millis() <= at.toEpochMilli())
                 .orElse(true);
     }
 
@@ -204,7 +213,7 @@ record RestoreSource(
                 .archives()
                 .restores()
                 .of(backup.name())
-                .filter(known -> isWhole() && repeats(known.checkpointMillis()));
+                .filter(known -> isWhole() && repeats(known.checkpoint()));
     }
 
     List<TopicImage> topics() {

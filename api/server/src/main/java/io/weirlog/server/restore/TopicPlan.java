@@ -102,10 +102,10 @@ record TopicPlan(
         if (!isRecorded() && deletedSuccessor().isPresent()) {
             return Optional.of("a deleted topic has continued this one: restore that, or raise the feature level to 4");
         }
-        return origin().filter(origin -> !from.repeats(origin.checkpointMillis()))
-                .map(origin ->
-                        "it was restored from the checkpoint of " + Instant.ofEpochMilli(origin.checkpointMillis())
-                                + ": give that time, delete the topic, or restore under a new name");
+        return origin().filter(origin -> !from.repeats(origin.checkpoint()))
+                .map(origin -> "it was restored from the checkpoint of "
+                        + Instant.ofEpochMilli(origin.checkpoint().millis())
+                        + ": give that time, delete the topic, or restore under a new name");
     }
 
     boolean isCopied() {
@@ -185,7 +185,7 @@ record TopicPlan(
         var folders = isCopied() ? List.of(source.archive().id()) : RestoredTopics.folders(source);
         var origin = new TopicOrigin(
                 from.backup().name(),
-                from.checkpointMillis(),
+                from.checkpointId(),
                 source.id(),
                 source.name(),
                 isCopied() ? heads() : Map.of(),

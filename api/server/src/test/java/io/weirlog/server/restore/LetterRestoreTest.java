@@ -10,6 +10,7 @@ import io.weirlog.common.TopicId;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
+import io.weirlog.metadata.image.CheckpointId;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicArchive;
 import io.weirlog.metadata.image.TopicImage;
@@ -17,11 +18,9 @@ import io.weirlog.metadata.image.TopicOrigin;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.storage.v1.CheckpointReader;
-import io.weirlog.v1.DescribeQueueResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -32,36 +31,25 @@ class LetterRestoreTest {
 
     @Test
     void aNewQueueReturnsToItsPositionWithinTheRestoredLetters() {
-        assertEquals(List.of(2L), offsets(2, 0, Set.of("mail")));
-        assertEquals(List.of(END), offsets(END + 1, 0, Set.of("mail")));
+        assertEquals(List.of(2L), offsets(2));
+        assertEquals(List.of(END), offsets(END + 1));
     }
 
-    @Test
-    void aQueueThatHasBeenInServiceKeepsItsPosition() {
-        assertEquals(List.of(), offsets(2, 1, Set.of("mail")));
-        assertEquals(List.of(), offsets(2, 0, Set.of("other")));
-    }
-
-    private static List<Long> offsets(long position, long kicked, Set<String> pending) {
+    private static List<Long> offsets(long position) {
         var reader = CheckpointReader.newBuilder();
         reader.addPositionsBuilder().setTopicId(Uuids.bytes(MAIL));
         reader.addPositionsBuilder().setTopicId(Uuids.bytes(DEAD)).setOffset(position);
-        var queue = DescribeQueueResponse.newBuilder();
-        queue.getSettingsBuilder().setDeadTopic("dead");
-        queue.getSummaryBuilder().addTopicsBuilder().setTopic("mail");
-        queue.getSummaryBuilder().getFiguresBuilder().setKicked(kicked);
+        reader.getQueueSettingsBuilder().setDeadTopic("dead");
         var image = MetadataImage.of(
                 MetadataState.EMPTY.evolve(restored("dead", DEAD)).evolve(restored("mail", MAIL)));
-        return LetterRestore.seeks(reader.build(), queue.build(), pending, image).stream()
-                .map(seek -> seek.getPosition().getOffset())
-                .toList();
+        return List.copyOf(LetterRestore.positions(reader.build(), image).values());
     }
 
     private static MetadataEvent restored(String name, TopicId source) {
         var brokers = List.of(new BrokerId(1));
         var partition = new PartitionImage(0, brokers, brokers, Optional.of(brokers.getFirst()), new LeaderEpoch(0), 0);
         var heads = Map.of(0, ArchiveHead.emptyAt(new Offset(END), Optional.empty(), 1));
-        var origin = new TopicOrigin("old", 1, source, name, heads, List.of(source), true);
+        var origin = new TopicOrigin("old", CheckpointId.NONE, source, name, heads, List.of(source), true);
         var archive = new TopicArchive(source, heads, Optional.of(origin));
         return new MetadataEvent.TopicCreated(
                 new TopicImage(name, RestoredTopics.newId(source), List.of(partition), Map.of(), archive));

@@ -8,16 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.RestoreOptions;
+import io.weirlog.server.Positions;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.SeekQueueRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,22 @@ class RestoredLettersTest {
     void aQueueThatIsRestoredAfterItsDeadTopicKeepsItsLetters() throws Exception {
         try (var node = scene.startNode("new")) {
             restoreAndKick(node, restoreOnlyTheDeadTopic(node));
+        }
+    }
+
+    @Test
+    void skippedLettersStaySkippedIfTheOnlyTopicIsRestoredAnew() throws Exception {
+        try (var node = scene.startNode("new")) {
+            var options = restoreOnlyTheDeadTopic(node);
+            assertEquals(List.of(), restore(node.client(), options).problems());
+            var queue = new TestQueue(node.channel, "mail");
+            var skip = SeekQueueRequest.newBuilder().setQueue("mail");
+            skip.addSeeksBuilder().setTopic("dead").setPosition(Positions.LATEST);
+            queue.stub().seekQueue(skip.build());
+            node.client().admin().deleteTopic("mail");
+            var byName = new RestoreOptions(options.backup(), Optional.of("mail"), Optional.empty(), true);
+            assertEquals(List.of(), restore(node.client(), byName).problems());
+            assertEquals(0, kick(queue, 0));
         }
     }
 

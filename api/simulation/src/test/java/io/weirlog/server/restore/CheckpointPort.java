@@ -2,6 +2,7 @@ package io.weirlog.server.restore;
 
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.CheckpointId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -20,7 +21,14 @@ public record CheckpointPort(ObjectStore store, String backup) {
     }
 
     public MetadataImage at(Instant time) {
-        var matching = keys().stream().filter(key -> key.time().equals(time)).toList();
+        return newest(keys().stream().filter(key -> key.time().equals(time)).toList());
+    }
+
+    public MetadataImage of(CheckpointId id) {
+        return newest(keys().stream().filter(key -> key.id().equals(id)).toList());
+    }
+
+    private MetadataImage newest(List<CheckpointKey> matching) {
         try {
             return new BackupFolder(store, backup)
                     .newest(matching, _ -> {})

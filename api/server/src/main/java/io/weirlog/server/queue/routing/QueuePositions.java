@@ -16,6 +16,7 @@ import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.QueueRetention;
 import io.weirlog.server.request.ProblemException;
+import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsPartition;
@@ -122,11 +123,31 @@ public final class QueuePositions {
                 names.forEach(check.andThen(name -> addQueries(queries, name, seek)));
             }
         }
+        return findAll(queries, queue.getSettings().getIsolation());
+    }
+
+    /// Returns the offsets in the dead topic that a creation names. Fails unless the log has them all.
+    CompletableFuture<List<Found>> letterStarts(CreateQueueRequest request) {
+        if (request.getLetterOffsetsCount() > 0
+                && !Feature.QUEUE_CONTROLS.isIn(topics.image().featureLevel())) {
+            throw ProblemException.invalid("`letter_offsets` needs feature level 4");
+        }
+        var queries = new HashMap<TopicPartition, ListOffsetsPartition>();
+        request.getLetterOffsetsMap().forEach((partition, offset) -> {
+            var seek = QueueSeek.newBuilder().setPartition(partition);
+            seek.getPositionBuilder().setOffset(offset);
+            addQueries(queries, request.getSettings().getDeadTopic(), seek.build());
+        });
+        return findAll(queries, request.getSettings().getIsolation());
+    }
+
+    private CompletableFuture<List<Found>> findAll(
+            Map<TopicPartition, ListOffsetsPartition> queries, Isolation isolation) {
         var ordered = queries.values().stream()
                 .sorted(Comparator.comparing(ListOffsetsPartition::getTopic)
                         .thenComparingInt(ListOffsetsPartition::getPartition))
                 .toList();
-        return find(ordered, queue.getSettings().getIsolation()).thenApply(found -> {
+        return find(ordered, isolation).thenApply(found -> {
             ProblemException.throwIfPresent(found.stream()
                     .map(Found::listed)
                     .filter(ListedOffset::hasProblem)

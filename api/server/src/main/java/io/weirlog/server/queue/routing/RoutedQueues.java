@@ -129,6 +129,8 @@ public final class RoutedQueues implements Queues {
                     var settings = changed(change, QueueSettings.DEFAULT);
                     return refuseGroup(queue)
                             .thenRun(check)
+                            .thenCompose(_ -> positions.letterStarts(request))
+                            .thenAccept(found -> found.forEach(one -> message.addOffsets(one.offset())))
                             .thenCompose(_ -> positions.starts(queue, QueueSettings.DEFAULT, settings));
                 })
                 .thenCompose(offsets -> calls.create(
