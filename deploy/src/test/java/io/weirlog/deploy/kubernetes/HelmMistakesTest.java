@@ -8,6 +8,7 @@ import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Tool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +66,7 @@ class HelmMistakesTest extends OnKubernetes {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
     void whileAPodIsDownUpgradesAreRefusedAndTopicsGetAllReplicas() throws Exception {
         var weirlog = "kubectl exec weirlog-1 -- weirlog ";
         release.sh("kubectl delete pvc data-weirlog-0 --wait=false; kubectl delete pod weirlog-0");
@@ -74,7 +76,7 @@ class HelmMistakesTest extends OnKubernetes {
         var topic = release.sh(weirlog + "topic describe meanwhile -o json");
         assertAll(
                 () -> assertTrue(topic.matches("(?s).*\"replicas\":\\[\\d,\\d,\\d].*"), topic),
-                () -> assertRefused(release.upgradeCommand("--set podAnnotations.any=change"), "REFUSED"));
+                () -> assertRefused(release.upgradeCommand("--set podAnnotations.any=change"), "REFUSED", "node 0 is down"));
         load.awaitMore();
 
         release.sh(weirlog + "controller remove 0");

@@ -35,9 +35,12 @@ class HelmProductionTest extends OnKubernetes {
         release.sh("helm test weirlog");
     }
 
+    /// A values file can provide neither three zones nor a bucket.
     @Test
-    void theyPassTheChecklist() throws Exception {
-        System.out.println(release.weirlog("cluster health --production"));
+    void theyPassTheChecklistExceptForZonesAndBackups() throws Exception {
+        var checks = release.refused("kubectl exec weirlog-0 -- weirlog cluster health --production");
+        assertContains(checks, "pass     min.insync.replicas", "fail     backup");
+        assertTrue(checks.lines().noneMatch(line -> line.matches("fail ++(?!racks|backup).*")), checks);
     }
 
     @Test

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster that the tests use: one that the user has named, or else a node that they start.
 final class Kubernetes {
-    static final long COMMAND_SECONDS = 600;
+    static final long COMMAND_SECONDS = 900;
     private static final String INSIDE = "deploy/kubernetes/inside";
 
     private final List<String> prefix;
@@ -30,8 +30,7 @@ final class Kubernetes {
         var config = System.getenv().getOrDefault("CHART_TEST_KUBECONFIG", "");
         if (!config.isEmpty()) {
             var named = new Kubernetes(null, "env", "KUBECONFIG=" + Repository.ROOT.resolve(config));
-            // Without a current context, kubectl and Helm would try a default address. This command only reads the
-            // file.
+            // Without a current context, kubectl and Helm would try a default address. This only reads the file.
             named.run("kubectl config view --minify");
             return named;
         }

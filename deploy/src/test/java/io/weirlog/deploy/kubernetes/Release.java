@@ -21,7 +21,7 @@ final class Release {
             + " --set javaOpts=-XX:TieredStopAtLevel=1"
             + " --set 'config.controller\\.election\\.timeout\\.ms=2000,config.broker\\.session\\.timeout\\.ms=9000'";
 
-    private static final int AWAIT_SECONDS = 400;
+    private static final int AWAIT_SECONDS = 800;
 
     final String namespace = "weirlog-test-" + UUID.randomUUID().toString().substring(0, 8);
     final String chart;

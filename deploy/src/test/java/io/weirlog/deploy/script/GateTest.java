@@ -79,6 +79,7 @@ class GateTest extends StandIns {
     @Test
     void aChangedChartOrImageIsTriedOnKubernetesFirstAndOnce() throws Exception {
         checkout.testClass("deploy", "HelmUpgradeTest", "long");
+        checkout.write("deploy/src/test/java/p/kubernetes/LongerTest.java", "@Tag(\"long\")");
         assertEquals(List.of(), checkout.run(".ci/long-order chart 2>/dev/null").success());
         checkout.write("changed", "deploy/image/rootfs");
         assertEnds(0, ".ci/long-order chart", "HelmUpgradeTest");
