@@ -76,7 +76,8 @@ class HelmMistakesTest extends OnKubernetes {
         var topic = release.sh(weirlog + "topic describe meanwhile -o json");
         assertAll(
                 () -> assertTrue(topic.matches("(?s).*\"replicas\":\\[\\d,\\d,\\d].*"), topic),
-                () -> assertRefused(release.upgradeCommand("--set podAnnotations.any=change"), "REFUSED", "node 0 is down"));
+                () -> assertRefused(
+                        release.upgradeCommand("--set podAnnotations.any=change"), "REFUSED", "node 0 is down"));
         load.awaitMore();
 
         release.sh(weirlog + "controller remove 0");

@@ -71,12 +71,14 @@ class CheckTest {
         checkout.write("deploy/src/test/java/p/kubernetes/HelmTest.java", "");
         checkout.write("log/kind.yaml", "");
         checkout.program("jdk/bin/mvn", "echo \"$CHART_TEST_KUBECONFIG\" >cluster\n" + MAVEN);
-        checkout.run("CHART_TEST_KUBECONFIG= KUBECONFIG=log/kind.yaml ./check kubernetes").success();
+        checkout.run("CHART_TEST_KUBECONFIG= KUBECONFIG=log/kind.yaml ./check kubernetes")
+                .success();
         assertTrue(arguments().contains("-Dtest=HelmTest"));
         assertEquals(List.of(""), checkout.lines("cluster"));
         checkout.run("cd log && ../check kubernetes --kubeconfig kind.yaml").success();
         assertTrue(checkout.lines("cluster").getFirst().endsWith("/log/kind.yaml"));
-        assertEquals(2, checkout.run("./check kubernetes --kubeconfig missing.yaml").exitCode());
+        assertEquals(
+                2, checkout.run("./check kubernetes --kubeconfig missing.yaml").exitCode());
     }
 
     @Test

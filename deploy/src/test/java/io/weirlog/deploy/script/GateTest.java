@@ -25,6 +25,7 @@ class GateTest extends StandIns {
                 ".ci/without-tools",
                 "jdk/bin/shellcheck",
                 "jdk/bin/npm",
+                "jdk/bin/gcc",
                 "api/python/lint",
                 "deploy/librdkafka/run")) {
             checkout.program(step, "");
