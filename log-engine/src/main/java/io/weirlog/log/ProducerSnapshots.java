@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,10 +139,14 @@ final class ProducerSnapshots {
                 LOG.warn("{}: retries of earlier batches may need a search: {}", context.directory(), e.toString());
             }
         }
-        Stream.of(LogFileNames.EARLIER_BATCHES, LogFileNames.SNAPSHOT, LogFileNames.SNAPSHOT_COPY)
-                .map(suffix -> context.segmentFile(offset, suffix))
-                .filter(context.storage()::exists)
-                .forEach(unsynced::add);
+        // The files are written again, because the kernel never writes the pages of a sync that has failed (L6).
+        for (var suffix : List.of(LogFileNames.EARLIER_BATCHES, LogFileNames.SNAPSHOT, LogFileNames.SNAPSHOT_COPY)) {
+            var file = context.segmentFile(offset, suffix);
+            var bytes = context.storage().exists(file) ? bytesOf(offset, suffix) : Optional.<ByteBuffer>empty();
+            if (bytes.isPresent()) {
+                writeFile(file, bytes.get());
+            }
+        }
     }
 
     /// Writes a snapshot unless one exists at the offset. A new one is durable on return (L7).

@@ -8,10 +8,12 @@ import static io.weirlog.log.CrashRun.roll;
 import static io.weirlog.log.CrashRun.sync;
 import static io.weirlog.record.TransactionMarker.Outcome.ABORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.log.CrashRun.Step;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.log.fault.Operation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,18 @@ class RollSyncsTest {
         assertKeepsProducers(roll(), DELETE_ALL);
         assertKeepsProducers(roll(), kill(), DELETE_ALL);
         assertKeepsProducers(DELETE_ALL, roll());
+    }
+
+    /// The kernel keeps the pages of a failed sync readable, but never writes them.
+    @Test
+    void aSnapshotWhoseSyncFailedIsWrittenAgainAfterARestart() throws Exception {
+        for (var nth : List.of(1, 2)) {
+            Step failedSync = run -> {
+                run.disk.faults().failNth(Operation.SYNC, nth);
+                assertThrows(LogPoisonedException.class, () -> DELETE_ALL.run(run));
+            };
+            assertKeepsProducers(roll(), failedSync, kill(), DELETE_ALL);
+        }
     }
 
     private static void assertKeepsProducers(Step... steps) throws Exception {
