@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final LogDirectoryQueue turns = new LogDirectoryQueue();
     private final LogDisposal disposal;
     private final LogOpener opener;
+    private volatile Consumer<PartitionHost> openedUnread = _ -> {};
     private volatile boolean closing;
 
     /// @param later deletes files some time after they left their logs
@@ -135,6 +137,11 @@ final class PartitionLogs implements PartitionHost.Disk {
     private static void stayOut(PartitionHost host, String reason) {
         LOG.error("{} stays offline: {}", host.name(), reason);
         host.later(() -> host.stop(reason));
+    }
+
+    /// @param listener gets each replica whose recovery has skipped batches, on its owner's thread
+    void whenOpenedUnread(Consumer<PartitionHost> listener) {
+        openedUnread = listener;
     }
 
     void throttleCleaner(OptionalLong bytesPerSecond) {
@@ -390,6 +397,9 @@ final class PartitionLogs implements PartitionHost.Disk {
             return;
         }
         cleaner.add(new HostedLog(host, host.shard(), log));
+        if (log.recovery().skipped().isPresent()) {
+            openedUnread.accept(host);
+        }
         var folder = StorageFailures.folderOf(log.directory());
         if (directories.problem(folder).isPresent()) {
             // The directory failed during the opening. This partition had no log then, so it ignored the notification.

@@ -176,6 +176,7 @@ public final class ReplicaManager implements AutoCloseable {
         this.periodic = new PeriodicTasks(janitor, ticks, hosted, disks, services, followers);
         this.scrubber =
                 new Scrubber(disks.storage, hosted.byId(), disks.directories, clock, execution, repairs::damaged);
+        logs.whenOpenedUnread(scrubber::openedUnread);
         periodic.start(config, execution, logs::reportRecovery);
         logs.disposal().leftovers().finishDeletions();
     }

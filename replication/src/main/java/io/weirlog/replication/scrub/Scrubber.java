@@ -82,7 +82,7 @@ public final class Scrubber {
                                     && directories.problem(folder).isEmpty(),
                             damaged));
             scrubbers.put(folder, scrubber);
-            scrubber.wake(partitionsAreOpen ? skippedIn(folder) : List.of());
+            scrubber.wake(partitionsAreOpen ? skippedIn(folder, hosted.values()) : List.of());
         }
     }
 
@@ -94,13 +94,23 @@ public final class Scrubber {
 
     public synchronized void partitionsOpened() {
         partitionsAreOpen = true;
-        scrubbers.forEach((folder, scrubber) -> scrubber.wake(skippedIn(folder)));
+        scrubbers.forEach((folder, scrubber) -> scrubber.wake(skippedIn(folder, hosted.values())));
+    }
+
+    /// Takes a replica whose recovery has skipped batches. A log may open after the start, as on a full disk.
+    public synchronized void openedUnread(PartitionHost host) {
+        if (partitionsAreOpen) {
+            directories
+                    .folderOf(host.name())
+                    .ifPresent(folder -> Optional.ofNullable(scrubbers.get(folder))
+                            .ifPresent(scrubber -> scrubber.wake(skippedIn(folder, List.of(host)))));
+        }
     }
 
     /// A power failure can damage synced bytes on a disk that lies, so they are validated soon after the start.
-    private List<ReplicaScrub> skippedIn(Path folder) {
+    private List<ReplicaScrub> skippedIn(Path folder, Collection<PartitionHost> hosts) {
         var scrubs = new ArrayList<ReplicaScrub>();
-        for (var host : hostsIn(folder, hosted.values())) {
+        for (var host : hostsIn(folder, hosts)) {
             host.soundLog()
                     .flatMap(log -> log.recovery().skipped())
                     .ifPresent(range -> scrubs.add(new ReplicaScrub(host, range.from(), Optional.of(range.to()))));

@@ -124,13 +124,26 @@ class ScrubberTest {
         assertEquals(List.of(file(0, "log"), file(2, "log"), file(4, "log")), read);
     }
 
-    @Test
-    void theSegmentThatRecoverySkippedIsReadAlsoWithoutPasses() throws Exception {
+    private void crashWithDamageBeforeARecoveryPoint() throws Exception {
         broker.partitions().disks().allowRecoveryPoints(() -> true);
         broker.append();
         broker.close();
         Files.delete(folder.resolve("orders-0/clean-shutdown"));
         flipLastBit(file(6, "log"));
+    }
+
+    @Test
+    void theSkippedSegmentOfALogThatOpensLateIsReadToo() throws Exception {
+        crashWithDamageBeforeARecoveryPoint();
+        broker.restart();
+        start(OFF);
+        broker.host(CONFIG);
+        await(() -> stats().damagedSegments() == 1);
+    }
+
+    @Test
+    void theSegmentThatRecoverySkippedIsReadAlsoWithoutPasses() throws Exception {
+        crashWithDamageBeforeARecoveryPoint();
         restart(OFF);
         await(() -> stats().damagedSegments() == 1);
         assertEquals(file(6, "log"), read.getFirst());
