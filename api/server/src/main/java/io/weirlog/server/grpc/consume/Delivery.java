@@ -5,7 +5,6 @@ import io.weirlog.server.ServerProblems;
 import io.weirlog.server.relay.Routes;
 import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.Credit;
-import io.weirlog.v1.Lag;
 import io.weirlog.v1.PreferredPartition;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.Seek;
@@ -43,7 +42,6 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     /// The stream yields the executor's thread after sending this many messages.
     private static final int MESSAGES_A_PUMP_MAX = 32;
 
-    private final PartitionReader reader;
     private final Subscriptions subscriptions;
     private final ConsumeStream stream;
     private final ConsumeResponses responses;
@@ -51,6 +49,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private final Optional<RemoteSources> remote;
     private final CursorTurn turn;
     private final ColdCursors cold;
+    private final LagReports lags;
     private final Map<Integer, Cursor> cursors = new HashMap<>();
     private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
 
@@ -62,7 +61,6 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
             ConsumeStream stream,
             Optional<RemoteSources.Dependencies> remote,
             RemoteSources.Reader remoteReader) {
-        this.reader = reader;
         this.subscriptions = subscriptions;
         this.stream = stream;
         this.responses = stream.responses();
@@ -70,6 +68,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
         this.remote = remote.map(dependencies -> new RemoteSources(dependencies, remoteReader, this));
         this.turn = new CursorTurn(reader, subscriptions, sender, stream, this, this.remote);
         this.cold = new ColdCursors(reader, stream, this::awaken);
+        this.lags = new LagReports(reader, stream);
     }
 
     /// Adds cursors and queues them for reading.
@@ -276,11 +275,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
 
     /// Sends the client the lag of each partition in which it is behind.
     void tellLag(long nowMillis) {
-        var lag = Lag.newBuilder();
-        cursors.values().forEach(cursor -> reader.lag(cursor, nowMillis).ifPresent(lag::addPartitions));
-        if (lag.getPartitionsCount() > 0) {
-            responses.send(ConsumeResponse.newBuilder().setLag(lag).build());
-        }
+        lags.begin(cursors.values(), nowMillis);
     }
 
     /// Queues the cursor again after the watermark passed its position, the partition's role changed, or a remote
@@ -301,6 +296,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
 
     @Override
     public void close() {
+        lags.close();
         cursors.values().forEach(Cursor::release);
         remote.ifPresent(RemoteSources::close);
     }

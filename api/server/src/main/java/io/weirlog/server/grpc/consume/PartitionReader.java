@@ -4,10 +4,11 @@ import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.OffsetRange;
+import io.weirlog.log.storage.CachedReads;
+import io.weirlog.log.storage.ColdReadException;
 import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.LogRateLimiter;
-import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.network.PooledBuffers;
 import io.weirlog.server.partition.AbortedBatches;
@@ -19,12 +20,12 @@ import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.ConsumedRecord;
-import io.weirlog.v1.PartitionLag;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.ReceivedPayload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -110,20 +111,31 @@ public final class PartitionReader {
                 .orElseGet(OptionalInt::empty);
     }
 
-    /// How far a reader is behind; empty if it has everything, as far as this broker knows.
-    Optional<PartitionLag> lag(Cursor cursor, long nowMillis) {
+    /// Returns how many offsets a reader is behind, as far as this broker knows.
+    long lag(Cursor cursor) {
         var known =
                 Math.max(cursor.highWatermark, reads.highWatermark(cursor.id).orElse(0));
-        if (cursor.unresolvedStart != null || known <= cursor.position) {
-            return Optional.empty();
+        return cursor.unresolvedStart == null ? Math.max(0, known - cursor.position) : 0;
+    }
+
+    /// Looks up the time of each cursor's next record: at once if the page cache has them all, else on another thread.
+    CompletableFuture<List<OptionalLong>> nextTimesMillis(List<Cursor> cursors) {
+        var places = cursors.stream()
+                .map(cursor -> Map.entry(cursor.id, cursor.position))
+                .toList();
+        try {
+            return CompletableFuture.completedFuture(CachedReads.only(() -> timesMillis(places)));
+        } catch (ColdReadException e) {
+            return CompletableFuture.completedFuture(places).thenApplyAsync(this::timesMillis, executor);
         }
-        var lag = PartitionLag.newBuilder().setAssignment(cursor.assignment).setRecords(known - cursor.position);
-        var backlog = reads.backlog(cursor.id, cursor.position, false);
-        backlog.map(Backlog::firstMillis).orElseGet(OptionalLong::empty).ifPresent(time -> {
-            var millis = Math.max(0, nowMillis - time);
-            lag.setAge(ProtoTimes.duration(millis));
-        });
-        return Optional.of(lag.build());
+    }
+
+    private List<OptionalLong> timesMillis(List<Map.Entry<TopicPartition, Long>> places) {
+        return places.stream()
+                .map(place -> reads.backlog(place.getKey(), place.getValue(), false)
+                        .map(Backlog::firstMillis)
+                        .orElseGet(OptionalLong::empty))
+                .toList();
     }
 
     /// Reports damage in a slice that is sent encoded. A client that finds damage cannot report it, but reads there

@@ -21,11 +21,13 @@ import io.weirlog.v1.ConsumeResponse;
 import io.weirlog.v1.Credit;
 import io.weirlog.v1.ExplicitPartition;
 import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.PartitionLag;
 import io.weirlog.v1.Pause;
 import io.weirlog.wire.Framed;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +56,7 @@ class UnreadAnswersTest {
         int held;
         final AtomicInteger ends = new AtomicInteger();
         final AtomicInteger batches = new AtomicInteger();
+        final List<PartitionLag> lags = new ArrayList<>();
 
         @Nullable
         Runnable onReady;
@@ -71,6 +74,7 @@ class UnreadAnswersTest {
         @Override
         public void onNext(Framed<ConsumeResponse> response) {
             held++;
+            lags.addAll(response.message().getLag().getPartitionsList());
             ends.addAndGet(response.message().hasEndOfPartition() ? 1 : 0);
             batches.addAndGet(response.message().hasBatch() ? 1 : 0);
         }
@@ -234,6 +238,37 @@ class UnreadAnswersTest {
             }
             assertEquals(5, transport.batches.get());
             assertTrue(loads.isEmpty());
+        }
+    }
+
+    @Test
+    void aStreamDoesNotWaitForTheAgeOfAColdRecord(@TempDir Path folder) throws Exception {
+        var config = LogConfig.builder().segmentBytes(100).build();
+        try (var led = new LedPartition(folder, List.of(LedPartition.SELF), config);
+                var openStreams = new OpenStreams()) {
+            led.append();
+            led.append();
+            var loads = new ArrayDeque<Runnable>();
+            var reader = new PartitionReader(led.topics, new PartitionReads(led.partitions), loads::add, 1 << 20);
+            var transport = new Transport();
+            var initial = ConsumeInitial.newBuilder().setWithLag(true);
+            initial.getPartitionsBuilder()
+                    .addPartitionsBuilder()
+                    .setTopic(LedPartition.TOPIC)
+                    .setPartition(0)
+                    .getStartBuilder()
+                    .setOffset(0);
+            var stream = open(led, openStreams, transport, reader);
+            stream.onNext(ConsumeRequest.newBuilder().setInitial(initial).build());
+
+            stream.heartbeat();
+            stream.heartbeat();
+            assertEquals(List.of(), transport.lags);
+            assertEquals(1, loads.size());
+
+            loads.remove().run();
+            assertEquals(2, transport.lags.getFirst().getRecords());
+            assertTrue(transport.lags.getFirst().hasAge());
         }
     }
 
