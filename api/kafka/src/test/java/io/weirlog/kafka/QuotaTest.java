@@ -64,15 +64,35 @@ class QuotaTest {
                 .orElseThrow();
     }
 
+    /// One record is worth 100 seconds, so even a slow machine exceeds the quotas.
     @Test
     void clientsReportThatTheyAreThrottled() throws Exception {
+        node.create("dear", 1);
+        limit("writer", QuotaKey.BYTES_WRITTEN_PER_SECOND, 1_000);
+        try (var producer = KafkaClients.producer(node, Map.of("client.id", "writer"))) {
+            producer.send(new ProducerRecord<>("dear", VALUE)).get();
+            assertEquals(70_000, longest("produce-throttle-time-max", producer.metrics()), 31_000);
+        }
+        limit("fetcher", QuotaKey.BYTES_READ_PER_SECOND, 1_000);
+        var consumer = KafkaClients.consumer(node, Map.of("client.id", "fetcher"));
+        try {
+            consumer.assign(List.of(new TopicPartition("dear", 0)));
+            assertEquals(1, KafkaClients.poll(consumer, 1).size());
+            assertEquals(70_000, longest("fetch-throttle-time-max", consumer.metrics()), 31_000);
+        } finally {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+    }
+
+    @Test
+    void clientsWithQuotasAdvanceInSmallSteps() throws Exception {
         limit("loader", QuotaKey.BYTES_WRITTEN_PER_SECOND, 500_000);
         try (var producer = KafkaClients.producer(node, Map.of("client.id", "loader"))) {
             for (int i = 0; i < 8; i++) {
                 producer.send(new ProducerRecord<>("orders", 0, null, VALUE)).get();
             }
             var millis = longest("produce-throttle-time-max", producer.metrics());
-            assertTrue(millis > 0 && millis < 2_000, () -> millis + " ms");
+            assertTrue(millis < 2_000, () -> millis + " ms");
         }
         limit("reader", QuotaKey.BYTES_READ_PER_SECOND, 400_000);
         try (var consumer = KafkaClients.consumer(node, Map.of("client.id", "reader"))) {
@@ -80,7 +100,7 @@ class QuotaTest {
             assertEquals(8, KafkaClients.poll(consumer, 8).size());
             assertTrue(longest("fetch-size-max", consumer.metrics()) <= 400_000, "more than a second's worth at once");
             var millis = longest("fetch-throttle-time-max", consumer.metrics());
-            assertTrue(millis > 0 && millis < 2_000, () -> millis + " ms");
+            assertTrue(millis < 2_000, () -> millis + " ms");
         }
     }
 
