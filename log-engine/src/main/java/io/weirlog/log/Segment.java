@@ -405,7 +405,18 @@ final class Segment implements MappedIndexes.Owner, LogSlice.Pin {
         reject(seen, "a page of an index cannot be read or written", error);
     }
 
-    private synchronized void reject(SegmentIndexes seen, String reason, @Nullable InternalError error)
+    /// The rebuild runs on a thread that may wait for the disk. A client's thread would queue behind other readers for
+    /// each header, while it holds a lock that the owner needs.
+    private void reject(SegmentIndexes seen, String reason, @Nullable InternalError error) throws IOException {
+        if (seen == indexes && !batchesDamaged) {
+            var _ = context.storage().readIndexes(file, () -> {
+                rebuildInMemory(seen, reason, error);
+                return true;
+            });
+        }
+    }
+
+    private synchronized void rebuildInMemory(SegmentIndexes seen, String reason, @Nullable InternalError error)
             throws IOException {
         if (seen != indexes || batchesDamaged) {
             return;
