@@ -146,7 +146,7 @@ class ColdReadsTest {
         try (var recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold().withStackTrace();
             recording.start();
-            node.create("rolled", 1);
+            node.create("rolled", 1, Map.of("segment.bytes", "1048576"));
             try (var producer = KafkaClients.producer(node, Map.of());
                     var consumer = KafkaClients.consumer(node, Map.of("group.id", "rolled"))) {
                 for (int i = 0; i < 8; i++) {

@@ -12,6 +12,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogConfig;
 import io.weirlog.log.storage.FileStorage;
+import io.weirlog.log.storage.Storage;
 import io.weirlog.metadata.LocalFeed;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.core.MetadataState;
@@ -82,13 +83,18 @@ public final class LedPartition implements AutoCloseable {
     }
 
     public LedPartition(Path folder, List<BrokerId> inSync, LogConfig config, LeaderEpoch epoch) throws Exception {
+        this(folder, inSync, config, epoch, new FileStorage());
+    }
+
+    public LedPartition(Path folder, List<BrokerId> inSync, LogConfig config, LeaderEpoch epoch, Storage storage)
+            throws Exception {
         this.folder = folder;
         var image = new PartitionImage(0, inSync, inSync, Optional.of(SELF), epoch, 1);
         feed.reset(MetadataState.EMPTY.evolve(
                 new MetadataEvent.TopicCreated(new TopicImage(TOPIC, ID.topicId(), List.of(image), Map.of()))));
         partitions = new ReplicaManager(
                 SELF,
-                resources.opened(new ReadPools(new FileStorage(), List.of(folder))),
+                resources.opened(new ReadPools(storage, List.of(folder))),
                 new ReplicaManagerConfig(
                         List.of(DataDirectory.of(folder)),
                         AbsentDirectories.NONE,

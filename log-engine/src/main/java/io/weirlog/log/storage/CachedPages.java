@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /// Finds out whether the page cache has bytes of a file, by `mincore(2)` on a mapping that is never touched.
 /// Thread-safe: a race only loses a remembered range.
 ///
-/// A probe takes four system calls, so it covers the next read too, and its result is trusted for a second. Bytes that
+/// A probe takes five system calls, so it covers the next read too, and its result is trusted for a second. Bytes that
 /// are appended within that second need no probe either.
 final class CachedPages {
     private static final long TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(1);

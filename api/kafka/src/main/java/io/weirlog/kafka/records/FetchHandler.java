@@ -24,8 +24,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /// Reads partitions, and waits for records if there are too few. Each read checks the rights ([PendingFetch]), because
-/// a
-/// request in a session does not name all its topics.
+/// a request in a session does not name all its topics.
 public final class FetchHandler extends BrokerHandler<FetchRequestData, FetchResponseData> {
     /// The sessions may take the heap divided by this number.
     private static final int SESSIONS_HEAP_DIVISOR = 16;

@@ -139,7 +139,7 @@ final class PartitionFetcher {
                 data(id, wanted, data, room, room.isUnused() || data.slice().length() <= bytesMax);
             case PartitionReadResult.Refused(var refusal) -> refused(id, wanted, refusal);
         };
-        var reading = sources.reads().read(bytesMax > 0 || room.isUnused() ? read : read.withoutLoading());
+        var reading = sources.reads().read(room.isUnused() ? read : read.loadingAtMost(bytesMax));
         // A future would keep the ColdReadException of a copy from the caller.
         return reading.isDone()
                 ? CompletableFuture.completedFuture(translation.apply(reading.join()))

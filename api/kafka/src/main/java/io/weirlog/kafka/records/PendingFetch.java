@@ -120,8 +120,7 @@ public final class PendingFetch extends DelayedFetch<FetchedPartition> {
             var denial = denials.computeIfAbsent(key, _ -> fetcher.denial(topic, context));
             if (denial == Errors.NONE) {
                 bytesFound = readTopic(topic, bytesFound, reading);
-                // The fetch may have waited for a minute. It must not get records that were written after a right
-                // ended.
+                // The fetch may have waited for a minute. It must get no records written after a right ended.
                 denial = fetcher.denial(topic, context);
             }
             if (denial != Errors.NONE) {

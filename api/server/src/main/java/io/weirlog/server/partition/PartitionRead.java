@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param exactEpoch whether a leader that lacks `lastEpoch` reports a truncation even if its preceding epoch reaches
 ///     `from`. The reader must then locate the divergence in its own epochs (Q3). A consumer's epoch is not exact:
 ///     tools commit the current epoch with any offset, and the log forgets an epoch without records.
-/// @param loads whether the batches are brought into the page cache, so that a network thread can send them
+/// @param loadedBytesMax a slice up to this size is brought into the page cache, so that a network thread can send it
 public record PartitionRead(
         TopicPartition id,
         long from,
@@ -23,7 +23,7 @@ public record PartitionRead(
         IsolationLevel isolation,
         boolean fromFollower,
         boolean exactEpoch,
-        boolean loads) {
+        int loadedBytesMax) {
     public PartitionRead(
             TopicPartition id,
             long from,
@@ -31,15 +31,15 @@ public record PartitionRead(
             int maxBytes,
             IsolationLevel isolation,
             boolean fromFollower) {
-        this(id, from, lastEpoch, maxBytes, isolation, fromFollower, false, true);
+        this(id, from, lastEpoch, maxBytes, isolation, fromFollower, false, Integer.MAX_VALUE);
     }
 
     public PartitionRead withExactEpoch() {
-        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, true, loads);
+        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, true, loadedBytesMax);
     }
 
-    /// Returns this read for a reader that will look at only a part of the batches.
-    public PartitionRead withoutLoading() {
-        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, exactEpoch, false);
+    /// Returns this read for a reader that will drop a larger slice, or look at only a part of it.
+    public PartitionRead loadingAtMost(int bytes) {
+        return new PartitionRead(id, from, lastEpoch, maxBytes, isolation, fromFollower, exactEpoch, bytes);
     }
 }

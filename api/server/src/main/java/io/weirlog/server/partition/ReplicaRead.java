@@ -97,7 +97,7 @@ record ReplicaRead(TieredLog log, PartitionRead read) {
 
     private LogSlice loaded(LogSlice slice) throws IOException {
         try {
-            if (read.loads() && !slice.isCached()) {
+            if (slice.length() <= read.loadedBytesMax() && !slice.isCached()) {
                 slice.load();
             }
             return slice;

@@ -91,7 +91,7 @@ public final class LocalOffers {
         var epoch = request.hasLastEpoch() && from == request.getOffset()
                 ? Optional.of(new LeaderEpoch(request.getLastEpoch()))
                 : Optional.<LeaderEpoch>empty();
-        var read = new PartitionRead(id, from, epoch, SLICE_BYTES, isolation(request), false).withoutLoading();
+        var read = new PartitionRead(id, from, epoch, SLICE_BYTES, isolation(request), false).loadingAtMost(0);
         return switch (readDownloaded(read.withExactEpoch())) {
             case PartitionReadResult.Data data -> {
                 var offer = scan(id, request, from, data);
