@@ -76,13 +76,14 @@ final class RecordAccumulator {
         }
         var sticky = lanes.sticky();
         var current = sticky.current(topic);
+        if (!topic.isEligible(current)) {
+            current = sticky.next(topic, current);
+        }
         var lane = lanes.lane(topic.ref(current));
         var offer = lane.offer(topic, record, bytes, callback, batchBytesMax, NewBatch.NONE);
         if (!offer.taken()) {
             var isFull = offer == PartitionLane.Offer.FULL;
-            if (isFull
-                    || !sticky.hasRoom(bytes, batchBytesMax)
-                    || topic.leader(current).isEmpty()) {
+            if (isFull || !sticky.hasRoom(bytes, batchBytesMax)) {
                 lane = lanes.lane(topic.ref(sticky.next(topic, current)));
             }
             var newBatch = isFull ? NewBatch.FULL_SIZE : NewBatch.LIKE_LAST;

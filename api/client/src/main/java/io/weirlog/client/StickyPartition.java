@@ -49,7 +49,7 @@ final class StickyPartition {
         var count = topic.partitionCount();
         for (var step = 1; step <= count; step++) {
             var candidate = (partition + step) % count;
-            if (topic.leader(candidate).isPresent()) {
+            if (topic.isEligible(candidate)) {
                 return candidate;
             }
         }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.weirlog.common.TopicId;
 import io.weirlog.v1.PartitionLeader;
 import io.weirlog.v1.TopicLeaders;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +19,19 @@ final class TopicMetadata {
     private final ByteString idBytes;
     /// The references are cached, so that sending a record allocates none.
     private final List<PartitionRef> refs;
-    /// The leader of each partition. Leaderless partitions have no entry.
+    /// The last known leader of each partition.
     private final Map<Integer, LeaderDescription> leaders;
+    /// The partitions that have a leader now.
+    private final BitSet led;
 
-    private TopicMetadata(String name, TopicId id, List<PartitionRef> refs, Map<Integer, LeaderDescription> leaders) {
+    private TopicMetadata(
+            String name, TopicId id, List<PartitionRef> refs, Map<Integer, LeaderDescription> leaders, BitSet led) {
         this.name = name;
         this.id = id;
         this.idBytes = ByteString.copyFrom(id.toBytes());
         this.refs = refs;
         this.leaders = Map.copyOf(leaders);
+        this.led = led;
     }
 
     /// @param leaders the leader of each partition that has one
@@ -37,7 +42,8 @@ final class TopicMetadata {
                 IntStream.range(0, partitionCount)
                         .mapToObj(partition -> new PartitionRef(name, partition))
                         .toList(),
-                leaders);
+                leaders,
+                leaders.keySet().stream().collect(BitSet::new, BitSet::set, BitSet::or));
     }
 
     static TopicMetadata of(TopicLeaders topic) {
@@ -70,6 +76,11 @@ final class TopicMetadata {
         return Optional.ofNullable(leaders.get(partition));
     }
 
+    /// Returns whether records that may go to any partition can go to this one: it has a leader, or none has.
+    boolean isEligible(int partition) {
+        return led.get(partition) || led.isEmpty();
+    }
+
     /// Returns whether the leader has changed or the topic was recreated since `known`.
     boolean isLedAnew(int partition, TopicMetadata known) {
         if (!id.equals(known.id)) {
@@ -92,7 +103,7 @@ final class TopicMetadata {
                 merged = merged.withLeader(partition, leader);
             }
         }
-        return merged;
+        return new TopicMetadata(name, id, refs, merged.leaders, led);
     }
 
     /// Returns a copy with this leader, unless the same or a later epoch is already known.
@@ -103,6 +114,8 @@ final class TopicMetadata {
         }
         var changed = new HashMap<>(leaders);
         changed.put(partition, leader);
-        return new TopicMetadata(name, id, refs, changed);
+        var nowLed = (BitSet) led.clone();
+        nowLed.set(partition);
+        return new TopicMetadata(name, id, refs, changed, nowLed);
     }
 }

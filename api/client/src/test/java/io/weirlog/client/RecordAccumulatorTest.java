@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.common.BrokerId;
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.record.ArraySource;
 import io.weirlog.record.Compression;
 import java.util.List;
@@ -51,13 +53,32 @@ class RecordAccumulatorTest {
 
     @Test
     void recordsWithoutKeysLeaveAPartitionThatHasLostItsLeader() {
-        var other = 1 - sendAlone(StickyPartitionTest.topic(2, 0, 1));
+        var before = StickyPartitionTest.topic(2, 0, 1);
+        var other = 1 - sendAlone(before);
+        var refreshed = StickyPartitionTest.topic(2, other).since(before);
 
-        assertEquals(other, sendAlone(StickyPartitionTest.topic(2, other)));
+        for (var i = 0; i < 2 * 127; i++) {
+            assertEquals(other, sendAlone(refreshed));
+        }
+
+        var elected = refreshed.withLeader(1 - other, new LeaderDescription(new BrokerId(2), new LeaderEpoch(1), ""));
+        assertEquals(1 - other, sendAlone(elected));
     }
 
-    /// Adds a record that counts as 1 KiB, takes its batch as the sender does, and returns its partition.
-    private int sendAlone(TopicMetadata topic) {
+    @Test
+    void recordsWithoutKeysJoinABatchThatWaitsForALeaderOnlyIfNoPartitionHasOne() {
+        add(StickyPartitionTest.topic(2));
+        add(StickyPartitionTest.topic(2));
+        assertEquals(1, accumulator.incomplete().size());
+        var waiting = accumulator.incomplete().iterator().next();
+
+        add(StickyPartitionTest.topic(2, 1 - waiting.partition().partition()));
+
+        assertEquals(2, waiting.recordCount());
+    }
+
+    /// Adds a record that counts as 1 KiB.
+    private void add(TopicMetadata topic) {
         accumulator.add(topic, OptionalInt.empty(), ProducerRecord.of("t", "v"), 1024, new SendCallback() {
             @Override
             public void onAcknowledged(Acknowledgement ack) {}
@@ -65,6 +86,11 @@ class RecordAccumulatorTest {
             @Override
             public void onFailed(WeirlogException failure) {}
         });
+    }
+
+    /// Adds a record, takes its batch as the sender does, and returns its partition.
+    private int sendAlone(TopicMetadata topic) {
+        add(topic);
         return accumulator.lanes().stream()
                 .flatMap(lane -> lane.takeSendable(System.nanoTime(), true).stream())
                 .findFirst()
