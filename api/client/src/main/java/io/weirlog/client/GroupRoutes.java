@@ -191,7 +191,9 @@ final class GroupRoutes {
                 streams.remove(stream);
             }
         }
-        var count = streams.size();
+        // Sources that have no stream yet count too, because credit that was granted cannot be withdrawn.
+        var sources = routes.values().stream().flatMap(route -> route.source.stream());
+        var count = Math.max(streams.size(), sources.distinct().count());
         streams.forEach(stream -> stream.credit()
                 .resize(Math.max(1, options.bufferRecords() / count), Math.max(1, options.bufferBytes() / count)));
     }
@@ -236,9 +238,7 @@ final class GroupRoutes {
         // An untouched start needs no seek. After one, [GroupResets] would not wait for a leader that lags behind it.
         if (reading.isLocated() || reading.hasSought()) {
             reading.readAgain();
-            var seek = reading.takeSeek().orElseThrow().toBuilder();
-            reading.lastLeaderEpoch().ifPresent(seek::setLastLeaderEpoch);
-            home.send(ConsumeRequest.newBuilder().setSeek(seek));
+            home.send(ConsumeRequest.newBuilder().setSeek(reading.takeSeek().orElseThrow()));
         }
         home.send(ConsumeRequest.newBuilder().setResume(Resume.newBuilder().addAssignments(reading.assignment())));
     }

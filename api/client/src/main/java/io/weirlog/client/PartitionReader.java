@@ -247,8 +247,16 @@ final class PartitionReader {
                 && outOfRange.offset() > outOfRange.highWatermark();
     }
 
-    /// Returns whether an out-of-range error concerns a position that a seek has since replaced.
+    /// Returns whether an out-of-range or truncation error concerns a position that a seek or a pause has replaced.
     static boolean isLeftBehind(PartitionReading reading, WeirlogException failure) {
+        if (failure.reason() == ErrorReason.ERROR_REASON_TRUNCATED) {
+            // Only a position that has an epoch, and lies beyond that epoch's end, can be truncated.
+            var endOffset = failure.metadata().get("end_offset");
+            var isIntact = endOffset != null && reading.position() <= Long.parseLong(endOffset);
+            return reading.hasSought()
+                    ? isIntact || reading.lastLeaderEpoch().isEmpty()
+                    : isIntact && reading.isPaused();
+        }
         return failure instanceof OffsetOutOfRangeException outOfRange
                 && reading.hasSought()
                 && outOfRange.offset() != reading.position();

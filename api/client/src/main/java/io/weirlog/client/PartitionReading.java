@@ -183,11 +183,12 @@ final class PartitionReading {
         }
         moved = false;
         seekId = ++lastSeekId;
-        return Optional.of(Seek.newBuilder()
+        var seek = Seek.newBuilder()
                 .setSeekId(seekId)
                 .setAssignment(assignment)
-                .setPosition(ToProto.start(StartAt.offset(position)))
-                .build());
+                .setPosition(ToProto.start(StartAt.offset(position)));
+        lastLeaderEpoch.ifPresent(seek::setLastLeaderEpoch);
+        return Optional.of(seek.build());
     }
 
     /// Returns whether a batch continues from the current position.

@@ -1,0 +1,50 @@
+package io.weirlog.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.weirlog.v1.ConsumeInitial;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class GroupRoutesTest {
+    @Test
+    void theFirstSourceLeavesCreditForThoseThatConnectLater() throws Exception {
+        var options = GroupOptions.builder("g").topic("t").bufferBytes(1000).build();
+        try (var first = InMemoryBroker.start();
+                var later = InMemoryBroker.start();
+                var connections = new Connections(new ClientConfig(
+                        List.of(Address.parse(first.address())),
+                        false,
+                        "test",
+                        Duration.ofSeconds(20),
+                        Duration.ofMinutes(1),
+                        1 << 20,
+                        Optional.empty(),
+                        Optional.empty()))) {
+            var home = new ReconnectingStream(
+                    connections, connections::any, new GroupSession(options, new UnaryCalls(connections)));
+            var routes = new GroupRoutes(options, connections, home, ConsumeInitial::getDefaultInstance, () -> {});
+            Await.until("the first source is connected", () -> connections.connect(Address.parse(first.address())));
+            routes.renew(Duration.ofHours(1).toNanos());
+            routes.moved(served(1), first.address());
+            routes.moved(served(2), later.address());
+
+            routes.update();
+
+            assertEquals(
+                    List.of(500L),
+                    routes.streams().stream()
+                            .map(stream -> stream.credit().open().getBytes())
+                            .toList());
+        }
+    }
+
+    private static PartitionReading served(int number) {
+        var reading = new PartitionReading(new PartitionRef("t", number), ByteString.EMPTY, number, 0);
+        reading.began();
+        return reading;
+    }
+}
