@@ -309,9 +309,10 @@ class DescribeClusterRequest(_message.Message):
     def __init__(self, topics: _Optional[_Iterable[str]] = ..., with_versions: bool = ...) -> None: ...
 
 class DescribeClusterResponse(_message.Message):
-    __slots__ = ["active_controller_id", "brokers", "cluster_id", "controllers", "feature_level", "metadata_index", "node_id", "topics", "version"]
+    __slots__ = ["active_controller_id", "brokers", "cluster_id", "cluster_identity", "controllers", "feature_level", "metadata_index", "node_id", "topics", "version"]
     ACTIVE_CONTROLLER_ID_FIELD_NUMBER: _ClassVar[int]
     BROKERS_FIELD_NUMBER: _ClassVar[int]
+    CLUSTER_IDENTITY_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     CONTROLLERS_FIELD_NUMBER: _ClassVar[int]
     FEATURE_LEVEL_FIELD_NUMBER: _ClassVar[int]
@@ -322,13 +323,14 @@ class DescribeClusterResponse(_message.Message):
     active_controller_id: int
     brokers: _containers.RepeatedCompositeFieldContainer[Broker]
     cluster_id: str
+    cluster_identity: str
     controllers: _containers.RepeatedCompositeFieldContainer[ControllerNode]
     feature_level: int
     metadata_index: int
     node_id: int
     topics: _containers.RepeatedCompositeFieldContainer[TopicLeaders]
     version: str
-    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., version: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[Broker, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicLeaders, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., controllers: _Optional[_Iterable[_Union[ControllerNode, _Mapping]]] = ..., active_controller_id: _Optional[int] = ..., feature_level: _Optional[int] = ...) -> None: ...
+    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., version: _Optional[str] = ..., brokers: _Optional[_Iterable[_Union[Broker, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicLeaders, _Mapping]]] = ..., metadata_index: _Optional[int] = ..., controllers: _Optional[_Iterable[_Union[ControllerNode, _Mapping]]] = ..., active_controller_id: _Optional[int] = ..., feature_level: _Optional[int] = ..., cluster_identity: _Optional[str] = ...) -> None: ...
 
 class DescribeHistoryRequest(_message.Message):
     __slots__ = ["group_id", "queue", "topic"]

@@ -34,20 +34,24 @@ class Assigned(_message.Message):
     def __init__(self, partitions: _Optional[_Iterable[_Union[AssignedPartition, _Mapping]]] = ..., member_epoch: _Optional[int] = ...) -> None: ...
 
 class AssignedPartition(_message.Message):
-    __slots__ = ["assignment", "leader", "partition", "start_offset", "topic", "topic_id"]
+    __slots__ = ["assignment", "last_leader_epoch", "leader", "partition", "source", "start_offset", "topic", "topic_id"]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
+    LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     LEADER_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
     START_OFFSET_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     TOPIC_ID_FIELD_NUMBER: _ClassVar[int]
     assignment: int
+    last_leader_epoch: int
     leader: _common_pb2.Leader
     partition: int
+    source: str
     start_offset: int
     topic: str
     topic_id: bytes
-    def __init__(self, assignment: _Optional[int] = ..., topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
+    def __init__(self, assignment: _Optional[int] = ..., topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., source: _Optional[str] = ..., last_leader_epoch: _Optional[int] = ...) -> None: ...
 
 class Batch(_message.Message):
     __slots__ = ["aborted_transactions", "assignment", "base_offset", "batches", "high_watermark", "next_offset", "record_count", "records", "seek_id"]
@@ -166,7 +170,7 @@ class ConsumeRequest(_message.Message):
     def __init__(self, initial: _Optional[_Union[ConsumeInitial, _Mapping]] = ..., credit: _Optional[_Union[Credit, _Mapping]] = ..., commit: _Optional[_Union[Commit, _Mapping]] = ..., revoked: _Optional[_Union[Revoked, _Mapping]] = ..., seek: _Optional[_Union[Seek, _Mapping]] = ..., pause: _Optional[_Union[Pause, _Mapping]] = ..., resume: _Optional[_Union[Resume, _Mapping]] = ..., assign: _Optional[_Union[Assign, _Mapping]] = ..., unassign: _Optional[_Union[Unassign, _Mapping]] = ...) -> None: ...
 
 class ConsumeResponse(_message.Message):
-    __slots__ = ["assigned", "batch", "committed", "draining", "end_of_partition", "heartbeat", "initial", "lag", "preferred", "problem", "revoking", "throttled"]
+    __slots__ = ["assigned", "batch", "committed", "draining", "end_of_partition", "heartbeat", "initial", "lag", "preferred", "problem", "revoking", "sources", "throttled"]
     ASSIGNED_FIELD_NUMBER: _ClassVar[int]
     BATCH_FIELD_NUMBER: _ClassVar[int]
     COMMITTED_FIELD_NUMBER: _ClassVar[int]
@@ -178,6 +182,7 @@ class ConsumeResponse(_message.Message):
     PREFERRED_FIELD_NUMBER: _ClassVar[int]
     PROBLEM_FIELD_NUMBER: _ClassVar[int]
     REVOKING_FIELD_NUMBER: _ClassVar[int]
+    SOURCES_FIELD_NUMBER: _ClassVar[int]
     THROTTLED_FIELD_NUMBER: _ClassVar[int]
     assigned: Assigned
     batch: Batch
@@ -190,8 +195,9 @@ class ConsumeResponse(_message.Message):
     preferred: PreferredPartition
     problem: PartitionProblem
     revoking: Revoking
+    sources: Sources
     throttled: _producer_pb2.Throttled
-    def __init__(self, initial: _Optional[_Union[ConsumeInitialized, _Mapping]] = ..., assigned: _Optional[_Union[Assigned, _Mapping]] = ..., batch: _Optional[_Union[Batch, _Mapping]] = ..., revoking: _Optional[_Union[Revoking, _Mapping]] = ..., committed: _Optional[_Union[Committed, _Mapping]] = ..., end_of_partition: _Optional[_Union[EndOfPartition, _Mapping]] = ..., lag: _Optional[_Union[Lag, _Mapping]] = ..., problem: _Optional[_Union[PartitionProblem, _Mapping]] = ..., heartbeat: _Optional[_Union[_producer_pb2.Heartbeat, _Mapping]] = ..., draining: _Optional[_Union[_producer_pb2.Draining, _Mapping]] = ..., preferred: _Optional[_Union[PreferredPartition, _Mapping]] = ..., throttled: _Optional[_Union[_producer_pb2.Throttled, _Mapping]] = ...) -> None: ...
+    def __init__(self, initial: _Optional[_Union[ConsumeInitialized, _Mapping]] = ..., assigned: _Optional[_Union[Assigned, _Mapping]] = ..., batch: _Optional[_Union[Batch, _Mapping]] = ..., revoking: _Optional[_Union[Revoking, _Mapping]] = ..., committed: _Optional[_Union[Committed, _Mapping]] = ..., end_of_partition: _Optional[_Union[EndOfPartition, _Mapping]] = ..., lag: _Optional[_Union[Lag, _Mapping]] = ..., problem: _Optional[_Union[PartitionProblem, _Mapping]] = ..., heartbeat: _Optional[_Union[_producer_pb2.Heartbeat, _Mapping]] = ..., draining: _Optional[_Union[_producer_pb2.Draining, _Mapping]] = ..., preferred: _Optional[_Union[PreferredPartition, _Mapping]] = ..., throttled: _Optional[_Union[_producer_pb2.Throttled, _Mapping]] = ..., sources: _Optional[_Union[Sources, _Mapping]] = ...) -> None: ...
 
 class Credit(_message.Message):
     __slots__ = ["bytes", "records"]
@@ -300,8 +306,9 @@ class FetchedPartition(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., log_start_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., last_stable_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., preferred_replica: _Optional[_Union[PreferredReplica, _Mapping]] = ..., aborted_transactions: _Optional[_Iterable[_Union[AbortedTransaction, _Mapping]]] = ..., records: _Optional[_Union[_common_pb2.ConsumedRecordList, _Mapping]] = ..., batches: _Optional[bytes] = ...) -> None: ...
 
 class GroupSubscription(_message.Message):
-    __slots__ = ["assignor", "group_id", "instance_id", "member_id", "rebalance_timeout", "session_timeout", "topic_pattern", "topics"]
+    __slots__ = ["assignor", "direct_reads", "group_id", "instance_id", "member_id", "rebalance_timeout", "session_timeout", "topic_pattern", "topics"]
     ASSIGNOR_FIELD_NUMBER: _ClassVar[int]
+    DIRECT_READS_FIELD_NUMBER: _ClassVar[int]
     GROUP_ID_FIELD_NUMBER: _ClassVar[int]
     INSTANCE_ID_FIELD_NUMBER: _ClassVar[int]
     MEMBER_ID_FIELD_NUMBER: _ClassVar[int]
@@ -310,6 +317,7 @@ class GroupSubscription(_message.Message):
     TOPICS_FIELD_NUMBER: _ClassVar[int]
     TOPIC_PATTERN_FIELD_NUMBER: _ClassVar[int]
     assignor: _common_pb2.Assignor
+    direct_reads: bool
     group_id: str
     instance_id: str
     member_id: str
@@ -317,7 +325,7 @@ class GroupSubscription(_message.Message):
     session_timeout: _duration_pb2.Duration
     topic_pattern: str
     topics: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, group_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., topic_pattern: _Optional[str] = ..., instance_id: _Optional[str] = ..., session_timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., rebalance_timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., member_id: _Optional[str] = ..., assignor: _Optional[_Union[_common_pb2.Assignor, str]] = ...) -> None: ...
+    def __init__(self, group_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., topic_pattern: _Optional[str] = ..., instance_id: _Optional[str] = ..., session_timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., rebalance_timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., member_id: _Optional[str] = ..., assignor: _Optional[_Union[_common_pb2.Assignor, str]] = ..., direct_reads: bool = ...) -> None: ...
 
 class Lag(_message.Message):
     __slots__ = ["partitions"]
@@ -395,6 +403,14 @@ class PartitionProblem(_message.Message):
     problem: _common_pb2.Problem
     def __init__(self, assignment: _Optional[int] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ...) -> None: ...
 
+class PartitionSource(_message.Message):
+    __slots__ = ["address", "assignment"]
+    ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
+    address: str
+    assignment: int
+    def __init__(self, assignment: _Optional[int] = ..., address: _Optional[str] = ...) -> None: ...
+
 class Pause(_message.Message):
     __slots__ = ["assignments"]
     ASSIGNMENTS_FIELD_NUMBER: _ClassVar[int]
@@ -438,14 +454,24 @@ class Revoking(_message.Message):
     def __init__(self, assignments: _Optional[_Iterable[int]] = ..., deadline: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
 
 class Seek(_message.Message):
-    __slots__ = ["assignment", "position", "seek_id"]
+    __slots__ = ["assignment", "last_leader_epoch", "position", "seek_id"]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
+    LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     SEEK_ID_FIELD_NUMBER: _ClassVar[int]
     assignment: int
+    last_leader_epoch: int
     position: StartPosition
     seek_id: int
-    def __init__(self, seek_id: _Optional[int] = ..., assignment: _Optional[int] = ..., position: _Optional[_Union[StartPosition, _Mapping]] = ...) -> None: ...
+    def __init__(self, seek_id: _Optional[int] = ..., assignment: _Optional[int] = ..., position: _Optional[_Union[StartPosition, _Mapping]] = ..., last_leader_epoch: _Optional[int] = ...) -> None: ...
+
+class Sources(_message.Message):
+    __slots__ = ["lease", "partitions"]
+    LEASE_FIELD_NUMBER: _ClassVar[int]
+    PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    lease: _duration_pb2.Duration
+    partitions: _containers.RepeatedCompositeFieldContainer[PartitionSource]
+    def __init__(self, partitions: _Optional[_Iterable[_Union[PartitionSource, _Mapping]]] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ...) -> None: ...
 
 class StartPosition(_message.Message):
     __slots__ = ["earliest", "latest", "offset", "timestamp"]

@@ -92,16 +92,25 @@ class ControlQueueResponse(_message.Message):
     def __init__(self, jobs: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class CreateQueueRequest(_message.Message):
-    __slots__ = ["queue", "request_id", "settings", "topics"]
+    __slots__ = ["letter_offsets", "queue", "request_id", "settings", "topics"]
+    class LetterOffsetsEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: int
+        value: int
+        def __init__(self, key: _Optional[int] = ..., value: _Optional[int] = ...) -> None: ...
+    LETTER_OFFSETS_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     SETTINGS_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
+    letter_offsets: _containers.ScalarMap[int, int]
     queue: str
     request_id: bytes
     settings: QueueSettings
     topics: _containers.RepeatedCompositeFieldContainer[QueueTopic]
-    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., request_id: _Optional[bytes] = ..., letter_offsets: _Optional[_Mapping[int, int]] = ...) -> None: ...
 
 class CreateQueueResponse(_message.Message):
     __slots__ = ["coordinator", "warnings"]

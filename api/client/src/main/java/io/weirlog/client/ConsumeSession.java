@@ -121,7 +121,7 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
                 yield false;
             }
             // Group messages do not apply here, and a newer broker may send unknown message types.
-            case INITIAL, DRAINING, REVOKING, COMMITTED, LAG, HEARTBEAT, THROTTLED, SOURCES, RESPONSE_NOT_SET -> false;
+            case INITIAL, DRAINING, REVOKING, COMMITTED, LAG, HEARTBEAT, THROTTLED, RESPONSE_NOT_SET -> false;
         };
     }
 

@@ -182,13 +182,13 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
                 message.getRevoking().getAssignmentsList().forEach(routes::revoked);
                 yield false;
             }
-            case SOURCES -> {
+            case RESPONSE_NOT_SET -> {
                 for (var source : message.getSources().getPartitionsList()) {
                     reading(source.getAssignment()).ifPresent(reading -> routes.moved(reading, source.getAddress()));
                 }
                 yield false;
             }
-            case COMMITTED, LAG, HEARTBEAT, DRAINING, PREFERRED, THROTTLED, RESPONSE_NOT_SET -> false;
+            case COMMITTED, LAG, HEARTBEAT, DRAINING, PREFERRED, THROTTLED -> false;
         };
     }
 

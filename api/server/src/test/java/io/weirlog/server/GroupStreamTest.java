@@ -156,7 +156,7 @@ class GroupStreamTest {
                 }
                 case PROBLEM -> problems.add(response.getProblem().getProblem().getMessage());
                 case INITIAL -> memberId = response.getInitial().getMemberId();
-                case END_OF_PARTITION, LAG, HEARTBEAT, PREFERRED, THROTTLED, SOURCES, RESPONSE_NOT_SET -> {}
+                case END_OF_PARTITION, LAG, HEARTBEAT, PREFERRED, THROTTLED, RESPONSE_NOT_SET -> {}
             }
         }
 

@@ -130,15 +130,7 @@ final class GroupWorker implements StreamObserver<ConsumeResponse> {
                         .setResume(Resume.newBuilder()
                                 .addAssignments(response.getProblem().getAssignment()))
                         .build());
-            case INITIAL,
-                    END_OF_PARTITION,
-                    LAG,
-                    HEARTBEAT,
-                    THROTTLED,
-                    SOURCES,
-                    DRAINING,
-                    PREFERRED,
-                    RESPONSE_NOT_SET -> {}
+            case INITIAL, END_OF_PARTITION, LAG, HEARTBEAT, THROTTLED, DRAINING, PREFERRED, RESPONSE_NOT_SET -> {}
         }
     }
 

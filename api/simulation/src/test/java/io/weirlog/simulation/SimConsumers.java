@@ -149,7 +149,6 @@ final class SimConsumers implements Activity {
                         HEARTBEAT,
                         PREFERRED,
                         THROTTLED,
-                        SOURCES,
                         RESPONSE_NOT_SET -> {}
             }
         }

@@ -90,14 +90,14 @@ final class SimGroupMember {
             case REVOKING -> revoke(response.getRevoking().getAssignmentsList());
             case COMMITTED -> committed(response.getCommitted());
             case PROBLEM -> failed(response.getProblem());
-            case SOURCES ->
+            case RESPONSE_NOT_SET ->
                 ClusterOracle.check(
                         response.getSources().getLease().getSeconds() * 1_000
                                         + response.getSources().getLease().getNanos() / 1_000_000
                                 <= SESSION_MILLIS,
                         "group: a lease outlasts the session: %s",
                         response);
-            case END_OF_PARTITION, DRAINING, LAG, HEARTBEAT, PREFERRED, THROTTLED, RESPONSE_NOT_SET -> {}
+            case END_OF_PARTITION, DRAINING, LAG, HEARTBEAT, PREFERRED, THROTTLED -> {}
         }
     }
 

@@ -87,7 +87,6 @@ final class WeirlogMembers implements Members {
                         DRAINING,
                         PREFERRED,
                         THROTTLED,
-                        SOURCES,
                         RESPONSE_NOT_SET -> {}
             }
         }
