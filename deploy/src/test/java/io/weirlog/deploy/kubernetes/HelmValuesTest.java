@@ -100,7 +100,7 @@ class HelmValuesTest extends OnKubernetes {
         var larger = "--set persistence.size=2Gi";
         release.sh("kubectl delete statefulset weirlog --cascade=orphan");
         assertRefused(release.upgradeCommand(larger + ",replicas=1"), "REFUSED", "broker 1");
-        assertRefused(release.upgradeCommand(larger + ",persistence.volumes=1"), "persistence.volumes");
+        assertRefused(release.upgradeCommand(larger + ",persistence.volumes=1"), "data-1-weirlog-0");
         release.upgrade(larger);
         assertRefused("helm rollback weirlog " + small, "REFUSED");
     }
