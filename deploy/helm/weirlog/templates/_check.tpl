@@ -33,6 +33,8 @@ they may need the broker's memory or volumes. References are optional, because t
 {{- range pick (default dict .valueFrom) "secretKeyRef" "configMapKeyRef" -}}
 {{- $_ := set . "optional" true -}}
 {{- end -}}
+{{- /* The job has no container of that name. */ -}}
+{{- $_ := unset ((default dict .valueFrom).resourceFieldRef | default dict) "containerName" -}}
 {{- $variables = append $variables . -}}
 {{- end -}}
 {{- $kept := list -}}

@@ -4,7 +4,7 @@ The pod of a command that is a client of the cluster. Given:
   name      of the container
   command   a list
   env       variables besides those that every client needs, by name
-  variables further variables, as a list in the form of Kubernetes
+  variables further variables, as a list in the form of Kubernetes. They replace none of env
   files     only for the check. It gets any certificate and token that exist, since the running revision may need them
   serviceAccount  only for a client of Kubernetes, which gets no certificate or token of the cluster
 */}}
@@ -48,8 +48,10 @@ containers:
       - name: {{ $name }}
         value: {{ $value | quote }}
       {{- end }}
-      {{- with .variables }}
-      {{- toYaml . | nindent 6 }}
+      {{- range .variables }}
+      {{- if not (hasKey $.env .name) }}
+      {{- list . | toYaml | nindent 6 }}
+      {{- end }}
       {{- end }}
       {{- if $tls }}
       {{- include "weirlog.tlsEnv" .root | nindent 6 }}
@@ -95,8 +97,19 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 {{- end -}}
 
+{{/*
+Two kinds of the brokers' annotations are not inherited. Kubernetes refuses one that names a missing container, and an
+injected sidecar would keep the pod from ending.
+*/}}
 {{- define "weirlog.clientAnnotations" -}}
-{{- (default dict .Values.hooks).podAnnotations | default .Values.podAnnotations | default dict | toYaml -}}
+{{- $inherited := dict -}}
+{{- range $key, $value := .Values.podAnnotations -}}
+{{- $injects := and (regexMatch "inject|^dapr[.]io/enabled$" $key) (not (has $value (list "false" "disabled"))) -}}
+{{- if not (or $injects (hasPrefix "container." $key)) -}}
+{{- $_ := set $inherited $key $value -}}
+{{- end -}}
+{{- end -}}
+{{- (default dict .Values.hooks).podAnnotations | default $inherited | toYaml -}}
 {{- end -}}
 
 {{/* The pod template of a job. Given: the same as weirlog.clientPod. */}}

@@ -101,6 +101,29 @@ class ChartCheckTest {
     }
 
     @Test
+    void hooksInheritNothingThatFitsOnlyABroker() throws IOException {
+        var values = Files.writeString(folder.resolve("values.yaml"), """
+            podAnnotations:
+              container.apparmor.security.beta.kubernetes.io/weirlog: runtime/default
+              vault.hashicorp.com/agent-inject: "true"
+              kuma.io/sidecar-injection: disabled
+            extraEnvVars:
+              - {name: ACTION, value: brokers-only}
+              - {name: MEMORY, valueFrom: {resourceFieldRef: {containerName: weirlog, resource: limits.memory}}}
+            """);
+        var chart = Chart.renderFile(values.toString());
+        var brokers = chart.get("StatefulSet", "weirlog").toString();
+        var hooks = chart.documents().stream()
+                .filter(one -> Documents.string(one, "kind").matches("Job|Pod"))
+                .toList()
+                .toString();
+        for (var text : List.of("apparmor", "agent-inject", "brokers-only", "containerName")) {
+            assertTrue(brokers.contains(text) && !hooks.contains(text), text);
+        }
+        assertTrue(hooks.contains("sidecar-injection") && hooks.contains("limits.memory"), hooks);
+    }
+
+    @Test
     void hooksInheritThePlacementOfBrokersUnlessTheyHaveTheirOwn() {
         var chart = Chart.render(
                 "auth.enabled=true",
