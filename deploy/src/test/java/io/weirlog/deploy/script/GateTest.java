@@ -79,9 +79,12 @@ class GateTest extends StandIns {
 
     @Test
     void aChangedChartOrImageIsTriedOnKubernetesFirstAndOnce() throws Exception {
-        checkout.testClass("deploy", "HelmUpgradeTest", "long");
+        checkout.write("deploy/src/test/java/p/kubernetes/HelmUpgradeTest.java", "@Tag(\"long\")");
         checkout.write("deploy/src/test/java/p/kubernetes/LongerTest.java", "@Tag(\"long\")");
         assertEquals(List.of(), checkout.run(".ci/long-order chart 2>/dev/null").success());
+        assertEquals(
+                CLASSES_MIN - 1,
+                checkout.run(".ci/long-order rotation 2>/dev/null").success().size());
         checkout.write("changed", "deploy/image/rootfs");
         assertEnds(0, ".ci/long-order chart", "HelmUpgradeTest");
         checkout.write("changed", "deploy/helm/weirlog/values.yaml");
