@@ -1,6 +1,6 @@
 # What a cluster that others rely on differs in from the defaults: helm install -f values-production.yaml …
 # Set tls.enabled and a certificate too: without them tokens can be read on the network, and the ports for nodes are open
-# to every pod.
+# to every pod. Below Kubernetes 1.35 racks also need rack.lookup.enabled, which creates a ClusterRole.
 
 auth:
   enabled: true
@@ -17,8 +17,3 @@ networkPolicy:
 # New topics acknowledge a record only when two replicas have it. Existing topics keep their setting.
 config:
   topic.defaults.min.insync.replicas: 2
-
-# Below Kubernetes 1.35 a new installation creates a ClusterRole to look zones up. Set false if you may not create one.
-rack:
-  lookup:
-    enabled: auto

@@ -186,7 +186,6 @@ rack:
   label: topology.kubernetes.io/zone
   # For older ones: an init container asks the API for the label, which takes a ClusterRole.
   lookup:
-    # true, false, or auto: in new installations on a Kubernetes that needs it.
     enabled: false
     # Weirlog's own unless given. Another image must have kubectl and sh.
     image: ""

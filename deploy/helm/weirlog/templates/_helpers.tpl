@@ -128,7 +128,7 @@ ipFamilies: {{ toJson . }}
 {{- end -}}
 {{- end -}}
 {{- include "weirlog.checkKafka" . -}}
-{{- if and (include "weirlog.looksUpRack" .) (not .Values.rack.lookup.image) (include "weirlog.isImageBefore04" .) -}}
+{{- if and .Values.rack.lookup.enabled (not .Values.rack.lookup.image) (include "weirlog.isImageBefore04" .) -}}
 {{- fail "before Weirlog 0.4, rack.lookup.enabled needs rack.lookup.image, an image with kubectl and sh" -}}
 {{- end -}}
 {{- include "weirlog.checkMaintenance" . -}}

@@ -84,7 +84,7 @@ firstNodeId, volumes. */}}
   value: {{ $values.listeners.http.port | quote }}
 - name: CONTROLLERS
   value: {{ ternary 0 (int $values.controllers.replicas) $values.controllers.separate | quote }}
-{{- if and $values.rack.label (not (include "weirlog.looksUpRack" .root)) }}
+{{- if and $values.rack.label (not $values.rack.lookup.enabled) }}
 - name: ZONE
   valueFrom:
     fieldRef:

@@ -4,19 +4,6 @@
 {{- if and .Values.rack.label (not (and $copied (semverCompare ">=1.35.0-0" .Capabilities.KubeVersion.Version))) }}true{{ end -}}
 {{- end -}}
 
-{{/*
-"true" if an init container looks the rack up. With `auto` a running release gets no new lookup, because its owner may
-lack the right to create the ClusterRole.
-*/}}
-{{- define "weirlog.looksUpRack" -}}
-{{- if ne (toString .Values.rack.lookup.enabled) "auto" -}}
-{{- if .Values.rack.lookup.enabled }}true{{ end -}}
-{{- else if and (include "weirlog.lacksRackLabel" .) .Values.rbac.create (not (include "weirlog.isImageBefore04" .)) -}}
-{{- $live := include "weirlog.liveConfigMap" . | fromJson -}}
-{{- if or (not $live) (dig "data" "rack-lookup" "" $live) }}true{{ end -}}
-{{- end -}}
-{{- end -}}
-
 {{/* Given: root, resources. The resources of the node keep the pod's quality-of-service class. */}}
 {{- define "weirlog.rackContainer" -}}
 {{- $rack := .root.Values.rack -}}
@@ -33,8 +20,7 @@ lack the right to create the ClusterRole.
   command:
     - sh
     - -c
-    {{- /* With `auto` a broker that cannot reach the API server starts without a rack, which health reports. */}}
-    - weirlog kubernetes zone "$NODE" --label {{ squote $rack.label }} >/rack/zone{{ if eq (toString $rack.lookup.enabled) "auto" }} || true{{ end }}
+    - weirlog kubernetes zone "$NODE" --label {{ squote $rack.label }} >/rack/zone
   resources: {{ toJson .resources }}
   {{- end }}
   env:

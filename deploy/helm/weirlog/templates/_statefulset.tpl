@@ -11,7 +11,7 @@ The StatefulSet of brokers, or that of controllers. Given:
 {{- $auth := include "weirlog.auth" $root | fromJson -}}
 {{- $archive := ternary (default dict $values.archive) dict (eq .kind "broker") -}}
 {{- $files := include "weirlog.files" $root | fromYaml -}}
-{{- $looksUpRack := not (empty (include "weirlog.looksUpRack" $root)) -}}
+{{- $looksUpRack := not (empty $root.Values.rack.lookup.enabled) -}}
 {{- $update := default dict $values.updateStrategy -}}
 {{- if $root.Release.IsUpgrade -}}
 {{- include "weirlog.checkVolumes" . -}}

@@ -11,7 +11,6 @@ metadata:
     {{- include "weirlog.labels" . | nindent 4 }}
 data:
   {{- include "weirlog.facts" . | nindent 2 }}
-  rack-lookup: {{ include "weirlog.looksUpRack" . | quote }}
   {{- /* Holds are not part of the pod template, where a change would restart every pod. */}}
   {{- range (default dict .Values.maintenance).pods | default list | compact | uniq }}
   hold-{{ . }}: "true"

@@ -11,7 +11,7 @@ metadata:
   {{- end }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if and .Values.rbac.create (include "weirlog.looksUpRack" .) }}
+{{- if and .Values.rbac.create .Values.rack.lookup.enabled }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -108,6 +108,15 @@ class ChartTest {
         }
     }
 
+    /// A deployer may lack the right to create one. No version of Kubernetes copies this label to pods.
+    @Test
+    void theValuesForProductionCreateAClusterRoleOnlyOnRequest() {
+        var plain = Chart.renderFile("values-production.yaml", "rack.label=row");
+        assertEquals(List.of(), plain.all("ClusterRole"));
+        var requested = Chart.renderFile("values-production.yaml", "rack.lookup.enabled=true");
+        assertEquals(1, requested.all("ClusterRole").size());
+    }
+
     @Test
     void theValuesForProductionSwitchProtectionOn() throws Exception {
         var chart = Chart.renderFile("values-production.yaml");

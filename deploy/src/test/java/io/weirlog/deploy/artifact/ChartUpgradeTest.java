@@ -88,12 +88,4 @@ class ChartUpgradeTest {
                 .containsAll(files.entrySet()));
         assertTrue(chart.file("weirlog.yaml").contains("shards: \"4\""));
     }
-
-    /// The owner of a running release may lack the right to create a ClusterRole.
-    @Test
-    void onlyNewInstallationsLookUpRacksByThemselves() throws IOException {
-        var auto = "rack.lookup.enabled=auto rack.label=row";
-        assertEquals(1, upgrade(auto, auto.split(" ", -1)).all("ClusterRole").size());
-        assertEquals(List.of(), upgrade("replicas=3", auto.split(" ", -1)).all("ClusterRole"));
-    }
 }

@@ -21,7 +21,8 @@ class HelmProductionTest extends OnKubernetes {
 
     @BeforeAll
     void install(@TempDir Path folder) throws Exception {
-        release.install("-f '" + release.chart + "/values-production.yaml' " + release.withTls(folder));
+        release.install("-f '" + release.chart + "/values-production.yaml' --set rack.lookup.enabled=true "
+                + release.withTls(folder));
         load = Load.start(release);
     }
 
