@@ -61,6 +61,9 @@ final class GroupAssignments {
     private static final class Owned {
         private final PartitionReading reading;
         private final long startOffset;
+        /// The offset of the latest commit, whatever its outcome, or else the start.
+        private long handledOffset;
+
         private boolean told;
         private boolean revoking;
         private long letGoUntilNanos;
@@ -75,6 +78,7 @@ final class GroupAssignments {
         Owned(PartitionReading reading) {
             this.reading = reading;
             this.startOffset = reading.position();
+            this.handledOffset = startOffset;
         }
 
         private void confirm() {
@@ -235,14 +239,17 @@ final class GroupAssignments {
         var one = byPartition.get(partition);
         if (one != null) {
             one.done = Optional.of(new Done(nextOffset, lastLeaderEpoch));
+            one.handledOffset = nextOffset;
             one.begun = OptionalLong.empty();
         }
     }
 
-    /// Records an automatic offset reset, which replaces the group's invalid position.
-    void begun(PartitionRef partition, long offset) {
+    /// Records an automatic offset reset, which replaces the group's invalid position. A valid position before the
+    /// target stays, because the application may not have handled the records in between.
+    void begun(PartitionRef partition, long offset, long logStartOffset) {
         var one = byPartition.get(partition);
-        if (one != null) {
+        if (one != null && (one.handledOffset < logStartOffset || one.handledOffset >= offset)) {
+            one.handledOffset = offset;
             one.begun = OptionalLong.of(offset);
             one.begunTaken = false;
         }
@@ -281,6 +288,7 @@ final class GroupAssignments {
             var position = OptionalLong.of(done.get().nextOffset());
             if (!position.equals(one.committing)) {
                 one.committing = position;
+                one.handledOffset = position.getAsLong();
                 one.begun = OptionalLong.empty();
                 var commit = CommitPosition.newBuilder()
                         .setAssignment(one.reading.assignment())
@@ -310,6 +318,7 @@ final class GroupAssignments {
             if (one != null) {
                 one.done = Optional.of(new Done(reached.nextOffset(), reached.lastLeaderEpoch()));
                 one.committing = OptionalLong.of(reached.nextOffset());
+                one.handledOffset = reached.nextOffset();
                 one.begun = OptionalLong.empty();
             }
         }

@@ -55,27 +55,25 @@ final class GroupResets {
         var endOffset = failed.metadata().get("end_offset");
         if (failed.reason() == ErrorReason.ERROR_REASON_TRUNCATED && endOffset != null) {
             LOG.warn("{}: {}", reading.partition(), failed.getMessage());
-            goOn(reading, Long.parseLong(endOffset));
+            goOn(reading, Long.parseLong(endOffset), 0);
             return true;
         }
         if (failed instanceof OffsetOutOfRangeException gone) {
             var start = options.start().get();
             LOG.warn("{} is read from {} on: {}", reading.partition(), start, failed.getMessage());
-            if (start instanceof StartAt.Earliest) {
-                goOn(reading, gone.logStartOffset());
-            } else {
-                goOn(reading, reader.find(reading.partition(), start));
-            }
+            var offset =
+                    start instanceof StartAt.Earliest ? gone.logStartOffset() : reader.find(reading.partition(), start);
+            goOn(reading, offset, gone.logStartOffset());
             return true;
         }
         return false;
     }
 
-    /// Seeks to the offset and marks it for a commit, even if nothing is read. Otherwise the next owner would reset
-    /// again and skip the records written in between.
-    private void goOn(PartitionReading reading, long offset) {
+    /// Seeks to the offset and replaces an invalid commit, even if nothing is read. Otherwise the next owner would
+    /// reset again and skip the records written in between.
+    private void goOn(PartitionReading reading, long offset, long logStartOffset) {
         reader.seek(reading, offset);
-        session.assignments().begun(reading.partition(), offset);
+        session.assignments().begun(reading.partition(), offset, logStartOffset);
     }
 
     private WeirlogException nothingCommitted(PartitionReading reading, WeirlogException failed) {

@@ -169,13 +169,36 @@ class GroupAssignmentsTest {
     void aNewBeginningIsCommittedUnlessTheUserHas() {
         assign(0, 1);
         told(GroupAssignments.Gained.class);
-        assignments.begun(partition(0), 7);
-        assignments.begun(partition(1), 8);
+        assignments.begun(partition(0), 7, 7);
+        assignments.begun(partition(1), 8, 8);
         assignments.confirm(partition(1), 9, OptionalInt.empty());
         var position =
                 CommitPosition.newBuilder().setAssignment(10).setNextOffset(7).build();
         assertEquals(List.of(position), assignments.takeBegun());
         assertEquals(List.of(), assignments.takeBegun());
+    }
+
+    @Test
+    void aResetCommitsNothingBeyondUnhandledRecords() {
+        assign(0, 1, 2, 3, 4);
+        for (var reading : assignments.readings()) {
+            reading.began();
+            reading.returned(19, OptionalInt.of(2));
+        }
+        assignments.confirm();
+        assignments.confirm(partition(1), 14, OptionalInt.empty());
+        assignments.confirm(partition(2), 16, OptionalInt.empty());
+        assignments.takeUncommitted(partition(3)::equals);
+        assignments.committed(assignments.reached(Set.of()).stream()
+                .filter(reached -> reached.reading().assignment() == 14)
+                .toList());
+
+        assignments.readings().forEach(reading -> assignments.begun(reading.partition(), 15, 0));
+        assertEquals(
+                List.of(12, 13, 14),
+                assignments.takeBegun().stream()
+                        .map(CommitPosition::getAssignment)
+                        .toList());
     }
 
     @Test
