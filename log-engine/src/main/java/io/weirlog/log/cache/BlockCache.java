@@ -3,6 +3,7 @@ package io.weirlog.log.cache;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.archive.ObjectFooter.Block;
 import io.weirlog.log.archive.ObjectReader;
+import io.weirlog.log.storage.SystemLimitException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,6 +68,8 @@ final class BlockCache {
             var run = found.get();
             entry.isFinished = run.nextOffset() == block.end().value();
             return entry.stored.file().slice(entry, run.position(), run.length(), run.baseOffset(), run.nextOffset());
+        } catch (SystemLimitException e) {
+            throw e; // The block is sound, and another download would add to the disk's load.
         } catch (IOException e) {
             remove(key, entry);
             throw ArchiveReadException.ofDisk(e);

@@ -10,6 +10,7 @@ import io.weirlog.common.Offset;
 import io.weirlog.log.LogSlice;
 import io.weirlog.log.fault.FaultyStore.Call;
 import io.weirlog.log.fault.FaultyStore.Fault;
+import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -259,6 +260,18 @@ class ArchiveCacheTest {
             archive.disk.flipBit(archive.disk.files(CachedArchive.DIRECTORY).getFirst(), bit);
             assertThrows(ArchiveReadException.class, () -> read(log, 0, PLENTY));
         }
+    }
+
+    @Test
+    void aBlockOutlivesAReadThatTimedOut() throws Exception {
+        var log = log(PLENTY, 0);
+        verified(read(log, 0, PLENTY), 0);
+        int calls = archive.store.calls(Call.GET);
+        archive.disk.faults().timeOutNextRead();
+        var failure = assertThrows(IOException.class, () -> read(log, 0, PLENTY));
+        verified(read(log, 0, PLENTY), 0);
+        assertEquals(calls, archive.store.calls(Call.GET));
+        assertInstanceOf(SystemLimitException.class, failure);
     }
 
     @Test

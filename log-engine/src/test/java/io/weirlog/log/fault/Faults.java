@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /// Which calls to a [FaultyStorage] fail, and when it crashes. Not thread-safe by itself: the storage locks.
@@ -28,6 +29,7 @@ public final class Faults {
     private long freeBytes = Long.MAX_VALUE;
     private int openFiles;
     private int openFilesMax = Integer.MAX_VALUE;
+    private boolean readTimesOut;
 
     Faults(long seed) {
         this.random = new Random(seed);
@@ -98,7 +100,16 @@ public final class Faults {
         return readBytes;
     }
 
-    void read(int bytes) {
+    /// The next read of bytes waits too long for its turn.
+    public void timeOutNextRead() {
+        readTimesOut = true;
+    }
+
+    void read(int bytes) throws SystemLimitException {
+        if (readTimesOut) {
+            readTimesOut = false;
+            throw new SystemLimitException("too many reads wait for the disk", new TimeoutException());
+        }
         readBytes += bytes;
     }
 
