@@ -52,7 +52,13 @@ final class LogSyncer {
     private @Nullable JournalMember member;
 
     /// The log state that a pending sync of the file system or the journal will make durable.
-    record Covered(LogView view, int directoryChanges, long cuts, List<Segment> completed, List<Path> snapshots) {}
+    record Covered(
+            LogView view,
+            int directoryChanges,
+            long cuts,
+            List<Segment> completed,
+            List<Path> snapshots,
+            Optional<TransactionChecksums.Staged> checksums) {}
 
     LogSyncer(LogContext context, LogState state, LogRecovery.Recovered recovered) {
         this.context = context;
@@ -164,7 +170,7 @@ final class LogSyncer {
             syncedOffsetFile.open();
             // The state is captured before the sync, so later writes are left to the next one.
             var changes = directoryChanges.get();
-            checksums.storeDue();
+            var staged = checksums.stageDue();
             var completed = new ArrayList<Segment>();
             for (var i = firstToSync(view); i < view.segmentCount(); i++) {
                 if (view.segment(i).isCompleted()) {
@@ -172,9 +178,28 @@ final class LogSyncer {
                 }
             }
             underWay.incrementAndGet();
-            return Optional.of(new Covered(view, changes, cuts, completed, snapshots.all()));
+            return Optional.of(new Covered(view, changes, cuts, completed, snapshots.all(), staged));
         } catch (IOException e) {
             throw state.failed(e);
+        }
+    }
+
+    /// Renames the checksums that a shared sync has covered. Another one must precede [#endShared]. An exception ends
+    /// this log's part in the sync.
+    synchronized void installShared(TransactionChecksums.Staged staged) throws IOException {
+        var isInstalled = false;
+        try {
+            state.checkWritable();
+            checksums.install(staged);
+            isInstalled = true;
+        } catch (LogPoisonedException e) {
+            throw e;
+        } catch (IOException e) {
+            throw state.failed(e);
+        } finally {
+            if (!isInstalled) {
+                underWay.decrementAndGet();
+            }
         }
     }
 
@@ -260,7 +285,8 @@ final class LogSyncer {
             return Optional.empty();
         }
         var view = state.view();
-        var covered = Optional.of(new Covered(view, directoryChangesSynced, cuts, List.of(), List.of()));
+        var covered =
+                Optional.of(new Covered(view, directoryChangesSynced, cuts, List.of(), List.of(), Optional.empty()));
         if (isDurable(view)) {
             return covered;
         }

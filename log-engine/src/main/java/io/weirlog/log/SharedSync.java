@@ -1,6 +1,7 @@
 package io.weirlog.log;
 
 import io.weirlog.common.Offset;
+import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
@@ -48,48 +49,67 @@ public final class SharedSync implements Closeable {
     public void sync(List<? extends Waiter> waiters) {
         var begun = new ArrayList<Begun>(waiters.size());
         for (var waiter : waiters) {
-            begin(waiter, begun);
+            attempt(waiter, () -> begin(waiter, begun));
         }
-        if (begun.isEmpty()) {
+        if (!syncFor(begun)) {
             return;
+        }
+        // L7: a replaced file needs one sync before its rename and one after it. Only its own log waits for the second.
+        begun.stream().filter(one -> one.covered().checksums().isEmpty()).forEach(SharedSync::end);
+        var renamed = new ArrayList<Begun>();
+        for (var one : begun) {
+            one.covered()
+                    .checksums()
+                    .ifPresent(staged -> attempt(one.waiter(), () -> {
+                        one.syncer().installShared(staged);
+                        renamed.add(one);
+                    }));
+        }
+        if (syncFor(renamed)) {
+            renamed.forEach(SharedSync::end);
+        }
+    }
+
+    /// Returns false if no log is left to answer.
+    private boolean syncFor(List<Begun> begun) {
+        if (begun.isEmpty()) {
+            return false;
         }
         try {
             if (broken) {
                 throw new IOException("the file system has failed before");
             }
             fileSystem.sync();
+            return true;
         } catch (IOException e) {
             broken = true;
             begun.forEach(one -> one.waiter().failed(one.syncer().failShared(e)));
-            return;
+            return false;
         }
-        begun.forEach(SharedSync::end);
     }
 
-    /// A poisoned or closed log fails only its own waiter.
-    private static void begin(Waiter waiter, List<Begun> begun) {
+    private static void begin(Waiter waiter, List<Begun> begun) throws IOException {
         var log = waiter.log();
-        try {
-            var covered = log.syncer().beginShared();
-            if (covered.isPresent()) {
-                begun.add(new Begun(waiter, log.syncer(), covered.get()));
-            } else {
-                waiter.synced(log.syncedOffset());
-            }
-        } catch (IOException e) {
-            waiter.failed(e);
-        } catch (IllegalStateException e) {
-            waiter.failed(new IOException(e));
+        var covered = log.syncer().beginShared();
+        if (covered.isPresent()) {
+            begun.add(new Begun(waiter, log.syncer(), covered.get()));
+        } else {
+            waiter.synced(log.syncedOffset());
         }
     }
 
     private static void end(Begun begun) {
+        attempt(begun.waiter(), () -> begun.waiter().synced(begun.syncer().endShared(begun.covered())));
+    }
+
+    /// A poisoned or closed log fails only its own waiter.
+    private static void attempt(Waiter waiter, IoAction step) {
         try {
-            begun.waiter().synced(begun.syncer().endShared(begun.covered()));
+            step.run();
         } catch (IOException e) {
-            begun.waiter().failed(e);
+            waiter.failed(e);
         } catch (IllegalStateException e) {
-            begun.waiter().failed(new IOException(e));
+            waiter.failed(new IOException(e));
         }
     }
 

@@ -1,11 +1,14 @@
 package io.weirlog.log;
 
 import io.weirlog.log.storage.DiskFull;
+import io.weirlog.log.storage.IoAction;
 import io.weirlog.log.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `synced-offset.deleted`: a checksum of each transaction index. The public layout of an index has none, and a
 /// lost index looks like a segment without aborts: aborted records would be read as committed (P3).
-/// Only the owner may use it, except for [#storeDue].
+/// Only the owner may use it, except for [#storeDue], [#stageDue] and [#install].
 ///
 /// ```
 /// 0                   version
@@ -34,6 +37,12 @@ final class TransactionChecksums {
     private volatile Map<Long, Long> stored = Map.of();
     /// The checksums that the file is to get.
     private final AtomicReference<@Nullable Map<Long, Long>> due = new AtomicReference<>();
+    /// The replacement that is under the temporary name. Guarded by the lock.
+    private @Nullable Staged staged;
+    private long stagings;
+
+    /// @param number tells apart the writes of two syncs that overlap
+    record Staged(long number, Map<Long, Long> checksums) {}
 
     TransactionChecksums(LogContext context) {
         this.context = context;
@@ -41,8 +50,7 @@ final class TransactionChecksums {
 
     /// Reads the file, if there is one. Damaged lines are ignored.
     void load() throws IOException {
-        List<String> lines = SmallFiles.readLines(context.storage(), context.file(LogFileNames.TRANSACTION_CHECKSUMS))
-                .orElse(List.of());
+        List<String> lines = SmallFiles.readLines(context.storage(), file()).orElse(List.of());
         var found = new TreeMap<Long, Long>();
         if (!lines.isEmpty() && lines.getFirst().equals(VERSION)) {
             for (var line : lines) {
@@ -88,6 +96,7 @@ final class TransactionChecksums {
 
     /// Holds the lock, because both the owner and a sync thread may replace the file.
     synchronized void storeDue() throws IOException {
+        staged = null;
         var checksums = due.get();
         if (checksums != null && !checksums.equals(stored)) {
             store(checksums);
@@ -95,17 +104,59 @@ final class TransactionChecksums {
         due.compareAndSet(checksums, null);
     }
 
-    private void store(Map<Long, Long> checksums) throws IOException {
+    /// Writes the due checksums under the temporary name. The caller syncs the file system, and calls [#install].
+    synchronized Optional<Staged> stageDue() throws IOException {
+        staged = null;
+        var checksums = due.get();
+        if (checksums != null
+                && !checksums.equals(stored)
+                && fits(() -> SmallFiles.stage(context.storage(), file(), textOf(checksums), false))) {
+            staged = new Staged(++stagings, checksums);
+        } else {
+            storeDue();
+        }
+        return Optional.ofNullable(staged);
+    }
+
+    /// Puts a synced replacement in place, unless a later write has overtaken it. The caller syncs the new name.
+    synchronized void install(Staged synced) throws IOException {
+        var isIntact = synced.equals(staged);
+        staged = null;
+        if (isIntact && fits(() -> SmallFiles.install(context.storage(), file(), textOf(synced.checksums())))) {
+            stored = synced.checksums();
+        } else {
+            storeDue();
+        }
+    }
+
+    private Path file() {
+        return context.file(LogFileNames.TRANSACTION_CHECKSUMS);
+    }
+
+    private static String textOf(Map<Long, Long> checksums) {
         var text = new StringBuilder(VERSION + "\n");
         checksums.forEach((base, checksum) -> text.append(base + " " + checksum + "\n"));
-        var file = context.file(LogFileNames.TRANSACTION_CHECKSUMS);
+        return text.toString();
+    }
+
+    /// Runs a write, and returns false if the disk is full.
+    private static boolean fits(IoAction write) throws IOException {
         try {
-            SmallFiles.replace(context.storage(), file, text.toString());
-            stored = checksums;
+            write.run();
+            return true;
         } catch (IOException e) {
             if (!DiskFull.isCauseOf(e)) {
                 throw e;
             }
+            return false;
+        }
+    }
+
+    private void store(Map<Long, Long> checksums) throws IOException {
+        var file = file();
+        if (fits(() -> SmallFiles.replace(context.storage(), file, textOf(checksums)))) {
+            stored = checksums;
+        } else {
             context.storage().delete(SmallFiles.temporary(file));
             if (!checksums.entrySet().containsAll(stored.entrySet())) {
                 // An outdated checksum would make a start rewrite an index, and fail for lack of room.

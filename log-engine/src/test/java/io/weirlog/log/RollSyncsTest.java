@@ -7,6 +7,7 @@ import static io.weirlog.log.CrashRun.produce;
 import static io.weirlog.log.CrashRun.roll;
 import static io.weirlog.log.CrashRun.sync;
 import static io.weirlog.record.TransactionMarker.Outcome.ABORT;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,6 +42,32 @@ class RollSyncsTest {
             }
             assertTrue(left.exists(CrashRun.DIRECTORY.resolve(LogFileNames.TRANSACTION_CHECKSUMS)));
         }
+    }
+
+    @Test
+    void aSharedSyncAfterARollSyncsNoSingleFile() throws Exception {
+        var run = written();
+        run.steps(roll());
+        var faults = run.disk.faults();
+        var before = faults.syncs();
+        run.steps(CrashRun.syncShared());
+        assertEquals(2, faults.calls(Operation.SYNC_FILE_SYSTEM));
+        assertEquals(before + 2, faults.syncs());
+
+        run.steps(produce(1, 10), CrashRun.syncShared());
+        assertEquals(before + 3, faults.syncs());
+    }
+
+    @Test
+    void aSharedSyncLeavesChecksumsThatOvertookIt() throws Exception {
+        var run = written();
+        run.steps(roll());
+        var staged = run.log().syncer().beginShared().orElseThrow().checksums().orElseThrow();
+        run.steps(end(ABORT), roll(), sync());
+        var file = CrashRun.DIRECTORY.resolve(LogFileNames.TRANSACTION_CHECKSUMS);
+        var newer = run.disk.content(file);
+        run.log().syncer().installShared(staged);
+        assertArrayEquals(newer, run.disk.content(file));
     }
 
     @Test
