@@ -57,6 +57,12 @@ public final class RequestMemory {
         return new RequestMemory(bytesMax / 4, bytesPerAddressMax / 4);
     }
 
+    /// Returns a separate limit for records from other brokers that wait for their consumers. It has room for all
+    /// growth of their windows, and as much again.
+    public RequestMemory forRelayedRecords() {
+        return new RequestMemory(bytesMax / 2, bytesPerAddressMax / 2);
+    }
+
     /// Reserves all of `bytes`, or nothing if a limit would be exceeded.
     ///
     /// @param client the client whose address is charged; if empty, only the node's limit applies

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// discards its in-flight data. The link's credit is a window of bytes: data from the leader is buffered here until the
 /// client takes it, and the link never requests more than the client's credit.
 ///
+/// Batches that must wait need room in a budget, or are dropped and read again later. Reserving the smallest window in
+/// advance would let idle links starve all others.
+///
 /// Used only on the client stream's sequential executor, to which the leader's messages are handed.
 final class ConsumeLink {
     /// The size of a message, and of the window of a slow client. One batch may exceed the window.
@@ -71,6 +74,8 @@ final class ConsumeLink {
     private long outstandingBytes;
     /// Bytes received from the leader but not yet delivered to the client.
     private long heldBytes;
+    /// The held bytes that the budget pays for. Only a batch that is just arriving is not among them.
+    private long chargedBytes;
 
     private long heardNanos = System.nanoTime();
     /// The time that the leader took for its first answer.
@@ -110,9 +115,20 @@ final class ConsumeLink {
 
     void delivered(int bytes) {
         heldBytes -= bytes;
+        if (heldBytes < chargedBytes) {
+            charge();
+        }
         if (!ended) {
             window.passed(bytes, outstandingBytes + heldBytes, roundTripNanos, System.nanoTime());
         }
+    }
+
+    private boolean charge() {
+        var fits = dependencies.buffers().add(heldBytes - chargedBytes);
+        if (fits) {
+            chargedBytes = heldBytes;
+        }
+        return fits;
     }
 
     /// Returns the active and pending readings.
@@ -261,7 +277,11 @@ final class ConsumeLink {
                 AbortedBatches.of(batch.getAbortedTransactionsList()),
                 batch.getNextOffset(),
                 batch.getHighWatermark()));
+        // The delivery comes first, so that a client that keeps up needs no room.
         sources.arrived(reading.cursor);
+        if (!charge()) {
+            sources.detach(reading.cursor);
+        }
     }
 
     private void add(int assignment, RemoteReading.Arrival arrival) {

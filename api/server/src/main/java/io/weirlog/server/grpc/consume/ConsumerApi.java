@@ -55,6 +55,7 @@ public final class ConsumerApi implements AutoCloseable {
     private final Optional<Relay> relay;
     private final RequestMemory unreadMemory;
     private final RequestMemory relayWindows;
+    private final RequestMemory relayedRecords;
     private final DataPlane methods;
     private final Executor executor;
     private final ScheduledExecutorService timers = Timers.named("weirlog-fetch-timer");
@@ -84,6 +85,7 @@ public final class ConsumerApi implements AutoCloseable {
         this.relay = relay;
         this.unreadMemory = unreadMemory;
         this.relayWindows = unreadMemory.forWindows();
+        this.relayedRecords = unreadMemory.forRelayedRecords();
         this.methods = methods;
     }
 
@@ -127,7 +129,8 @@ public final class ConsumerApi implements AutoCloseable {
                         topics,
                         partitions,
                         methods,
-                        relayWindows.of(Optional.of(RequestOrigin.current().client())))),
+                        relayWindows.of(Optional.of(RequestOrigin.current().client())),
+                        relayedRecords.of(Optional.of(RequestOrigin.current().client())))),
                 groups);
     }
 

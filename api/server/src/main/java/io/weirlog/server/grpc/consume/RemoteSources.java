@@ -38,8 +38,14 @@ final class RemoteSources implements AutoCloseable {
     private boolean closed;
 
     /// @param windows pays for the growth of the links' windows
+    /// @param buffers pays for the batches that wait for the client
     record Dependencies(
-            Relay relay, TopicLookup topics, ReplicaManager partitions, DataPlane methods, MemoryBudget windows) {}
+            Relay relay,
+            TopicLookup topics,
+            ReplicaManager partitions,
+            DataPlane methods,
+            MemoryBudget windows,
+            MemoryBudget buffers) {}
 
     /// The client's stream.
     ///
@@ -195,9 +201,14 @@ final class RemoteSources implements AutoCloseable {
             // Deliver the buffered messages first, and check this cursor again next time.
             lookedAtIndex = NOTHING_YET;
         } else {
-            cursor.release();
-            listener.awaken(cursor);
+            detach(cursor);
         }
+    }
+
+    /// Discards the cursor's buffered messages. The cursor is routed again once its client can take records.
+    void detach(Cursor cursor) {
+        cursor.release();
+        listener.awaken(cursor);
     }
 
     private void later(Runnable task, long millis) {
