@@ -122,6 +122,7 @@ public final class ReceiveWindows extends Http2FrameListenerDecorator {
                     bytes -> isFree || budgets.apply(context.channel()).test(bytes),
                     nowNanos);
             stream.setProperty(key, window);
+            return; // The first frame only starts the sample. Counting it too could double the measured rate.
         }
         var flow = handler.decoder().flowController();
         var promisedBytes = (long) flow.windowSize(stream) + flow.unconsumedBytes(stream);
