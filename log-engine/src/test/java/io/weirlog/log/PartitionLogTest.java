@@ -143,12 +143,14 @@ class PartitionLogTest {
         log.append(List.of(TestLogs.batch(1, 1)), TestLogs.EPOCH, 0);
         log.roll();
         log.append(List.of(TestLogs.batch(1, 1)), TestLogs.EPOCH, 0);
+        assertEquals(syncs + 1, storage.fileSyncs.get(), "a roll syncs no file");
+        assertEquals(directorySyncs + 1, storage.directorySyncs.get(), "a roll syncs no name");
         assertEquals(new Offset(4), log.sync());
         assertEquals(
                 syncs + 1 + 2 * 4 + 1 + 1,
                 storage.fileSyncs.get(),
                 "two closed segments with two indexes and a snapshot each, the active one, the note of the offset");
-        assertEquals(directorySyncs + 2 + 2, storage.directorySyncs.get());
+        assertEquals(directorySyncs + 2, storage.directorySyncs.get(), "the names of all new files at once");
     }
 
     @Test
