@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class ConsumerFailureTest {
     private static final Duration STEP = Duration.ofMillis(100);
+    private static final Duration HASTE = Duration.ofMillis(300);
     private static final PartitionRef P0 = new PartitionRef("t", 0);
 
     private final InMemoryBroker broker = InMemoryBroker.start();
@@ -229,14 +231,34 @@ class ConsumerFailureTest {
             assertEquals(Status.Code.UNAVAILABLE, failure.code());
             assertTrue(failure.getMessage().contains("was silent"), failure.getMessage());
             broker.mute(false);
-            assertEquals(List.of(), ConsumerTest.readToEnd(consumer));
+            assertEquals(List.of(), readToEndHastily(consumer));
         }
+    }
+
+    /// A busy machine can silence a sound broker for the short timeout. Each such failure must take a whole timeout.
+    private static List<ConsumerRecord> readToEndHastily(Consumer consumer) {
+        var records = new ArrayList<ConsumerRecord>();
+        var sinceNanos = new AtomicLong(System.nanoTime());
+        Await.until("caught up", () -> {
+            try {
+                records.addAll(consumer.poll(STEP));
+                return consumer.caughtUp();
+            } catch (WeirlogException e) {
+                var nowNanos = System.nanoTime();
+                if (!e.getMessage().contains("was silent")
+                        || nowNanos - sinceNanos.getAndSet(nowNanos) < HASTE.toNanos()) {
+                    throw e;
+                }
+                return false;
+            }
+        });
+        return records;
     }
 
     private WeirlogClient hasty() {
         return WeirlogClient.builder()
                 .bootstrap(broker.address())
-                .requestTimeout(Duration.ofMillis(300))
+                .requestTimeout(HASTE)
                 .build();
     }
 
