@@ -9,9 +9,10 @@ folder=${TMPDIR:-/tmp}
 number=0
 while [ "$number" -lt "$RECORDS" ]; do
     number=$((number + 1))
-    echo "$run $number"
+    echo "$number:$run $number"
 done >"$folder/written"
-weirlog produce "$TOPIC" --file "$folder/written"
+# Records without keys would all go to one partition, and test only its leader.
+weirlog produce "$TOPIC" --key-separator : --file "$folder/written"
 weirlog consume "$TOPIC" --from earliest --timeout "${READ_SECONDS:-10}s" >"$folder/read"
 found=0
 while read -r line; do
