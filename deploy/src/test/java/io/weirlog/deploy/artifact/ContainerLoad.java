@@ -50,7 +50,7 @@ final class ContainerLoad implements AutoCloseable {
         return load;
     }
 
-    /// Writes 200 a second, until there is a file of this name.
+    /// Writes 200 a second, until `/tmp/stop` exists. The keys spread them, so each fault meets a busy leader.
     private static String write(String topic) {
         return """
             number=0
@@ -59,10 +59,10 @@ final class ContainerLoad implements AutoCloseable {
                 while [ $burst -lt 20 ]; do
                     burst=$((burst + 1))
                     number=$((number + 1))
-                    echo $number
+                    echo $number:$number
                 done
                 sleep 0.1
-            done | weirlog produce %s --print-acks
+            done | weirlog produce %s --key-separator : --print-acks
             """.formatted(topic);
     }
 
@@ -84,6 +84,7 @@ final class ContainerLoad implements AutoCloseable {
         writer.success();
         try (var reader = containers.start("reader", READ.formatted(topic) + " --timeout 3s")) {
             var read = records(reader.success());
+            assertTrue(read.size() > 1, "the load has stayed in one partition");
             var written = compare(read);
             assertOnceAndInOrder(read, written);
             podman.await(

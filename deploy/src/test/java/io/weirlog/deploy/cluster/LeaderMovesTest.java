@@ -94,6 +94,11 @@ class LeaderMovesTest {
         readers.command("weirlog consume", servers.addresses());
         readers.group("earliest", StartAt.earliest(), servers.addresses());
         readers.group("latest", StartAt.latest(), servers.addresses());
+        // The other members read from the leaders. This one's broker forwards the records, as for older clients.
+        readers.group(
+                "forwarded",
+                StartAt.earliest(),
+                WeirlogClient.builder().bootstrap(servers.address(1)).bootstrapOnly(true));
     }
 
     /// Drains one broker after the other, and gives each back what it led.
