@@ -118,8 +118,7 @@ class GivenUpRangesTest {
         assertReadersPass("repaired");
         var fetch = FetchRequest.newBuilder()
                 .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC).setOffset(2));
-        assertEquals(
-                18, node.consumer().fetch(fetch.build()).getPartitions(0).getNextOffset(), "a read passes 16 gaps");
+        assertEquals(3, node.consumer().fetch(fetch.build()).getPartitions(0).getNextOffset(), "a read passes one gap");
     }
 
     @Test
