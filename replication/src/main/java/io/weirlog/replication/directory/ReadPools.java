@@ -3,6 +3,7 @@ package io.weirlog.replication.directory;
 import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.IoCall;
 import io.weirlog.log.storage.Storage;
+import io.weirlog.replication.execution.ReadPool;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

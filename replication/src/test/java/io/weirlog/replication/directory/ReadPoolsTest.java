@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.weirlog.log.storage.FileStorage;
 import io.weirlog.log.storage.Storage;
 import io.weirlog.log.storage.SystemLimitException;
+import io.weirlog.replication.execution.ReadPool;
 import java.io.EOFException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,4 +1,4 @@
-package io.weirlog.replication.directory;
+package io.weirlog.replication.execution;
 
 import io.weirlog.log.storage.CachedReads;
 import io.weirlog.log.storage.IoCall;
@@ -15,14 +15,14 @@ import java.util.concurrent.TimeoutException;
 
 /// Threads that wait for a disk on behalf of parked readers, in the order of their arrival. Each reader has one entry
 /// in the queue, so the limits on requests and streams bound it.
-final class ReadPool implements AutoCloseable {
+public final class ReadPool implements AutoCloseable {
     private static final ThreadFactory THREADS =
             Thread.ofPlatform().daemon().name("weirlog-read-", 0).factory();
 
     private final ThreadPoolExecutor threads;
     private final Duration queuedMax;
 
-    ReadPool(int threadsMax, Duration queuedMax) {
+    public ReadPool(int threadsMax, Duration queuedMax) {
         this.queuedMax = queuedMax;
         // The last readers of a stopping node read for themselves.
         threads = new ThreadPoolExecutor(
@@ -37,10 +37,10 @@ final class ReadPool implements AutoCloseable {
     }
 
     /// Runs a read and waits for it. A read that has begun is never abandoned, even after an interrupt, because it
-    /// writes to the caller's buffer. Its deadline is that of the [DiskWatch].
+    /// writes to the caller's buffer. Its deadline is that of the `DiskWatch`.
     ///
     /// @throws SystemLimitException if the read has not begun in time
-    <T> T await(IoCall<T> read) throws IOException {
+    public <T> T await(IoCall<T> read) throws IOException {
         CachedReads.beforeWait();
         var result = new CompletableFuture<T>();
         Runnable task = () -> {
