@@ -11,6 +11,7 @@ import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.LogOutline;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FreshBatches;
+import io.weirlog.replication.link.LeaderLogs;
 import io.weirlog.replication.partition.BadInput;
 import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
@@ -54,7 +55,7 @@ final class LocalLeaders implements FollowerStream.Leaders {
     }
 
     @Override
-    public Optional<FollowerStream.Read> read(
+    public Optional<LeaderLogs.Read> read(
             TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh) throws IOException {
         if (!(hosted.find(partition).map(PartitionHost::view).orElse(null) instanceof PartitionView.Leading leading)) {
             return Optional.empty();
@@ -87,8 +88,8 @@ final class LocalLeaders implements FollowerStream.Leaders {
         }
     }
 
-    private static FollowerStream.Read read(LogSlice slice, PartitionView.Leading leading) {
-        return new FollowerStream.Read(
+    private static LeaderLogs.Read read(LogSlice slice, PartitionView.Leading leading) {
+        return new LeaderLogs.Read(
                 slice,
                 new LeaderMessage.Progress(
                         leading.highWatermark(), LogOutline.of(leading.log()).announcedStart()));

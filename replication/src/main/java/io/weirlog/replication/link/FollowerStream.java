@@ -4,13 +4,11 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.DelayedTasks;
-import io.weirlog.log.LogSlice;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.ReplicationStream;
 import io.weirlog.replication.core.StreamSession;
 import io.weirlog.replication.link.StreamSender.Step;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -52,7 +50,7 @@ public final class FollowerStream {
     private volatile long creditBytes;
 
     /// The partitions that this broker leads. Only reads may block.
-    public interface Leaders {
+    public interface Leaders extends LeaderLogs {
         /// Delivers a follower's message to its partition. Returns false if this broker does not have the partition.
         boolean said(FollowerStream stream, TopicPartition partition, FollowerMessage message);
 
@@ -61,16 +59,6 @@ public final class FollowerStream {
 
         /// Reports that the stream is closed because the follower's broker has violated the protocol.
         void violated(FollowerStream stream);
-
-        /// Reads whole batches for a follower, up to the log's end; empty if this broker does not lead the partition or
-        /// its log no longer has the offset.
-        ///
-        /// @param fresh a copy of the latest batches, which may save the read from the log
-        Optional<Read> read(TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh)
-                throws IOException;
-
-        /// Validates the batches that [#read] would return, and reports damage to the partition.
-        default void validate(TopicPartition partition, Offset from, int bytesMax) throws IOException {}
     }
 
     /// Runs the work of streams.
@@ -88,9 +76,6 @@ public final class FollowerStream {
     /// @param windowBytesMax how far this broker's memory lets one window grow
     record Shared(Runnable soon, LongSupplier nanoTime, LongSupplier windowBytesMax) {}
 
-    /// @param slice the receiver must close it
-    public record Read(LogSlice slice, LeaderMessage.Progress progress) {}
-
     FollowerStream(
             BrokerId follower,
             Leaders leaders,
@@ -105,7 +90,13 @@ public final class FollowerStream {
         this.creditBytes = limits.windowBytes();
         this.flow = new ReplicationStream(limits);
         this.outbox = new Outbox<>(threads.quick(), threads.reading(), () -> congested, this::run);
-        this.sender = new StreamSender(this, leaders, outbound, flow, threads, task -> outbox.put(new Step.Task(task)));
+        this.sender = new StreamSender(
+                new StreamSender.Owner(follower, this::hasEnded, this::violated),
+                leaders,
+                outbound,
+                flow,
+                threads.loading(),
+                task -> outbox.put(new Step.Task(task)));
     }
 
     public BrokerId follower() {
@@ -252,6 +243,13 @@ public final class FollowerStream {
             outbound.close(why);
             ended();
         }));
+    }
+
+    private void violated(String message) {
+        LOG.warn("follower broker {}: {}", follower, message);
+        leaders.violated(this);
+        outbound.close(message);
+        ended();
     }
 
     private void run(List<Step> steps) {

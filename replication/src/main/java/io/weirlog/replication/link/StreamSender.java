@@ -1,14 +1,13 @@
 package io.weirlog.replication.link;
 
+import io.weirlog.common.BrokerId;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.log.LogClosedException;
 import io.weirlog.replication.core.LeaderMessage;
 import io.weirlog.replication.core.ReplicationStream;
 import io.weirlog.replication.core.StreamSession;
-import io.weirlog.replication.link.FollowerStream.Leaders;
-import io.weirlog.replication.link.FollowerStream.Read;
-import io.weirlog.replication.link.FollowerStream.Threads;
+import io.weirlog.replication.link.LeaderLogs.Read;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,6 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +29,11 @@ import org.slf4j.LoggerFactory;
 /// Reads the logs for a [FollowerStream], and sends them within the follower's credit ([ReplicationStream]). It runs in
 /// the stream's outbox. Other threads load backlogs into the page cache first, so live records do not wait for them.
 final class StreamSender {
-    private static final Logger LOG = LoggerFactory.getLogger(FollowerStream.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StreamSender.class);
     private static final int CLOSED_SESSIONS_MAX = 100_000;
 
-    private final FollowerStream stream;
-    private final Leaders leaders;
+    private final Owner stream;
+    private final LeaderLogs logs;
     private final Outbound<ToFollower> outbound;
     private final ReplicationStream flow;
     private final BacklogLoads loads;
@@ -49,6 +51,11 @@ final class StreamSender {
     private final Set<TopicPartition> closedSessions = ConcurrentHashMap.newKeySet();
 
     private boolean spoke;
+
+    /// The stream that this sender serves.
+    ///
+    /// @param violated ends the stream because the follower has violated the protocol
+    record Owner(BrokerId follower, BooleanSupplier hasEnded, Consumer<String> violated) {}
 
     sealed interface Step {
         record Say(TopicPartition partition, LeaderMessage message) implements Step {}
@@ -71,17 +78,17 @@ final class StreamSender {
     }
 
     StreamSender(
-            FollowerStream stream,
-            Leaders leaders,
+            Owner stream,
+            LeaderLogs logs,
             Outbound<ToFollower> outbound,
             ReplicationStream flow,
-            Threads threads,
+            Function<TopicPartition, Executor> loading,
             Executor outbox) {
         this.stream = stream;
-        this.leaders = leaders;
+        this.logs = logs;
         this.outbound = outbound;
         this.flow = flow;
-        this.loads = new BacklogLoads(threads.loading(), this::load, outbox, this::flow);
+        this.loads = new BacklogLoads(loading, this::load, outbox, this::flow);
         this.outbox = outbox;
     }
 
@@ -154,10 +161,7 @@ final class StreamSender {
                     when send.isCold() -> loads.start(send).ifPresent(events::add);
                     case ReplicationStream.Effect.Send send -> events.add(send(send));
                     case ReplicationStream.Effect.Violation(var message) -> {
-                        LOG.warn("follower broker {}: {}", stream.follower(), message);
-                        leaders.violated(stream);
-                        outbound.close(message);
-                        stream.ended();
+                        stream.violated().accept(message);
                         return;
                     }
                 }
@@ -171,7 +175,7 @@ final class StreamSender {
     /// This read also finds errors before the transport does, where they would end the stream of all partitions.
     private Runnable load(ReplicationStream.Effect.Send send) {
         try {
-            var found = stream.hasEnded() ? Optional.<Read>empty() : read(send, Optional.empty());
+            var found = stream.hasEnded().getAsBoolean() ? Optional.<Read>empty() : read(send, Optional.empty());
             if (found.isPresent()) {
                 try (var slice = found.get().slice()) {
                     slice.probe();
@@ -231,9 +235,9 @@ final class StreamSender {
 
     private Optional<Read> read(ReplicationStream.Effect.Send send, Optional<FreshBatches> copy) throws IOException {
         if (closedSessions.remove(send.partition())) {
-            leaders.validate(send.partition(), send.from(), send.bytesMax());
+            logs.validate(send.partition(), send.from(), send.bytesMax());
         }
-        return leaders.read(send.partition(), send.from(), send.bytesMax(), copy);
+        return logs.read(send.partition(), send.from(), send.bytesMax(), copy);
     }
 
     private static LeaderMessage.Refused refusal(ReplicationStream.Effect.Send send) {

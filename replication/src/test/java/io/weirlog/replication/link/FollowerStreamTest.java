@@ -81,7 +81,7 @@ class FollowerStreamTest {
         }
 
         @Override
-        public Optional<FollowerStream.Read> read(
+        public Optional<LeaderLogs.Read> read(
                 TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh) throws IOException {
             if (partition.equals(FAULTY)) {
                 throw new IllegalStateException("as the test wants it");
@@ -90,7 +90,7 @@ class FollowerStreamTest {
             var read = log.read(from, bytesMax, log.logEndOffset());
             var slice = assertInstanceOf(ReadResult.Slice.class, read).slice();
             slices.add(slice);
-            return Optional.of(new FollowerStream.Read(slice, new LeaderMessage.Progress(from, from)));
+            return Optional.of(new LeaderLogs.Read(slice, new LeaderMessage.Progress(from, from)));
         }
     }
 

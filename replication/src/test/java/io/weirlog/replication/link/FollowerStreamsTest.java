@@ -47,7 +47,7 @@ class FollowerStreamsTest {
         }
 
         @Override
-        public Optional<FollowerStream.Read> read(
+        public Optional<LeaderLogs.Read> read(
                 TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh) {
             return Optional.empty();
         }

@@ -133,12 +133,12 @@ class UnreadableLogTest implements FollowerStream.Leaders, Outbound<ToFollower> 
     }
 
     @Override
-    public Optional<FollowerStream.Read> read(
+    public Optional<LeaderLogs.Read> read(
             TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh) throws IOException {
         var log = partition.equals(SOUND) ? sound : shortened;
         var slice = assertInstanceOf(ReadResult.Slice.class, log.read(from, bytesMax, log.logEndOffset()))
                 .slice();
-        return Optional.of(new FollowerStream.Read(slice, new LeaderMessage.Progress(from, from)));
+        return Optional.of(new LeaderLogs.Read(slice, new LeaderMessage.Progress(from, from)));
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.weirlog.replication.execution.ThreadedExecution;
 import io.weirlog.replication.link.FollowerStream;
 import io.weirlog.replication.link.FollowerStreams;
 import io.weirlog.replication.link.FreshBatches;
+import io.weirlog.replication.link.LeaderLogs;
 import io.weirlog.replication.link.Outbound;
 import io.weirlog.replication.link.ToFollower;
 import io.weirlog.replication.link.WindowMemory;
@@ -159,7 +160,7 @@ class ShardTest {
         public void violated(FollowerStream stream) {}
 
         @Override
-        public Optional<FollowerStream.Read> read(
+        public Optional<LeaderLogs.Read> read(
                 TopicPartition partition, Offset from, int bytesMax, Optional<FreshBatches> fresh) {
             return Optional.empty();
         }
