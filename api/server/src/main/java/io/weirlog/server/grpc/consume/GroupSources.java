@@ -1,6 +1,7 @@
 package io.weirlog.server.grpc.consume;
 
 import io.weirlog.common.TopicPartition;
+import io.weirlog.scheduler.Scheduler;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.v1.AssignedPartition;
 import io.weirlog.v1.ConsumeResponse;
@@ -88,8 +89,9 @@ final class GroupSources {
     private void lookLater() {
         if (!looking) {
             looking = true;
+            var step = Scheduler.step("group-sources", this::look, this::lookLater);
             CompletableFuture.delayedExecutor(LOOK_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> stream.execute(this::look));
+                    .execute(() -> stream.execute(step));
         }
     }
 
