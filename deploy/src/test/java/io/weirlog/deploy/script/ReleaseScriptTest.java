@@ -81,6 +81,7 @@ class ReleaseScriptTest {
         }
         return file.contains("/src/test/")
                 || line.endsWith(".version>")
+                || line.endsWith("\"cniVersion\": \"")
                 || line.matches(" *(//|#|\\*)(.* )?")
                 || (file.endsWith(".java") && line.matches(".*[a-z] "));
     }
