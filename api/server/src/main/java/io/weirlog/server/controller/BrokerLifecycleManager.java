@@ -20,6 +20,7 @@ import io.weirlog.server.peer.NodeConnections;
 import io.weirlog.server.peer.NodeIdentity;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +60,9 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private final Subject subject;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final ScheduledExecutorService timer = Timers.named("weirlog-life");
+    /// The last silent stream to each controller stays open until a newer one is answered. A controller that is only
+    /// slow would take its end for this broker's death, and fence the broker before its session expires.
+    private final Map<BrokerId, HeartbeatStream> silent = new HashMap<>();
 
     private BrokerWish wish = BrokerWish.BROKER_WISH_SERVE;
     private Optional<BrokerStanding> standing = Optional.empty();
@@ -188,7 +192,10 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             life.cancel("another controller is active");
             broken(life, "another one is active");
         } else if (now - life.heardMillis > life.silenceMillisMax) {
-            life.cancel("the controller is silent");
+            var older = silent.put(life.node, life);
+            if (older != null) {
+                older.cancel("the controller is silent");
+            }
             broken(life, "it is silent");
         } else if (now >= life.nextBeatMillis) {
             life.beat(now);
@@ -230,6 +237,11 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
     }
 
+    private void cancelSilent() {
+        silent.values().forEach(stream -> stream.cancel("the controller was silent"));
+        silent.clear();
+    }
+
     private void connectIn(long millis) {
         nextConnectMillis = nowMillis() + millis;
         retries++;
@@ -244,6 +256,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     public void close() {
         synchronized (this) {
             closed = true;
+            cancelSilent();
             if (current != null) {
                 current.cancel("the node stops");
             }
@@ -317,6 +330,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         private void stands(BrokerStanding now) {
             heardMillis = nowMillis();
+            cancelSilent();
             if (outageTold) {
                 outageTold = false;
                 LOG.info(

@@ -31,10 +31,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -51,13 +54,16 @@ class ControllerSearchTest {
         private final Server server;
         private final AtomicInteger streams = new AtomicInteger();
         private final AtomicInteger heartbeats = new AtomicInteger();
+        private final List<String> events = new CopyOnWriteArrayList<>();
         private volatile int intervalMillis = 100;
+        private volatile int unansweredStreams;
         private MetadataState state = MetadataState.EMPTY;
 
         /// @param informed whether it hears from the active controller
         Telling(boolean informed) throws IOException {
             feeds = new FeedServer(feed, () -> informed);
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .directExecutor()
                     .addService(this)
                     .build()
                     .start();
@@ -88,11 +94,15 @@ class ControllerSearchTest {
 
         @Override
         public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatResponse> response) {
-            streams.incrementAndGet();
+            int stream = streams.incrementAndGet();
             return new StreamObserver<>() {
                 @Override
                 public void onNext(HeartbeatRequest request) {
                     heartbeats.incrementAndGet();
+                    events.add("heard " + stream);
+                    if (stream <= unansweredStreams) {
+                        return;
+                    }
                     response.onNext(HeartbeatResponse.newBuilder()
                             .setStanding(BrokerStanding.newBuilder().setNextHeartbeatMillis(intervalMillis))
                             .build());
@@ -100,7 +110,7 @@ class ControllerSearchTest {
 
                 @Override
                 public void onError(Throwable failure) {
-                    // The broker has gone.
+                    events.add("broken " + stream);
                 }
 
                 @Override
@@ -154,6 +164,24 @@ class ControllerSearchTest {
                     BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), () -> 0)) {
                 await(() -> controller.heartbeats.get() >= 4);
                 assertEquals(1, controller.streams.get());
+            }
+        }
+    }
+
+    /// A controller fences a broker soon after its newest stream breaks, whatever is left of the session.
+    @Test
+    @Tag("long")
+    void aStreamToASlowControllerEndsOnlyAfterTheNextHasBegun() throws Exception {
+        try (var controller = new Telling(true);
+                var connections = connections()) {
+            controller.unansweredStreams = 2;
+            var controllers = controllers(Map.of(new BrokerId(1), controller.address()));
+            try (var _ = new BrokerLifecycleManager(
+                    BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), () -> 0)) {
+                await(() -> controller.events.containsAll(List.of("heard 3", "broken 2")));
+                assertEquals(
+                        List.of("heard 1", "heard 2", "broken 1", "heard 3", "broken 2"),
+                        controller.events.stream().distinct().limit(5).toList());
             }
         }
     }
