@@ -54,12 +54,15 @@ class AssignedPartition(_message.Message):
     def __init__(self, assignment: _Optional[int] = ..., topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., source: _Optional[str] = ..., last_leader_epoch: _Optional[int] = ...) -> None: ...
 
 class Batch(_message.Message):
-    __slots__ = ["aborted_transactions", "assignment", "base_offset", "batches", "high_watermark", "next_offset", "record_count", "records", "seek_id"]
+    __slots__ = ["aborted_transactions", "assignment", "base_offset", "batches", "columns", "credit_bytes", "high_watermark", "leader_epoch", "next_offset", "record_count", "records", "seek_id"]
     ABORTED_TRANSACTIONS_FIELD_NUMBER: _ClassVar[int]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
     BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
     BATCHES_FIELD_NUMBER: _ClassVar[int]
+    COLUMNS_FIELD_NUMBER: _ClassVar[int]
+    CREDIT_BYTES_FIELD_NUMBER: _ClassVar[int]
     HIGH_WATERMARK_FIELD_NUMBER: _ClassVar[int]
+    LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     RECORD_COUNT_FIELD_NUMBER: _ClassVar[int]
@@ -68,12 +71,25 @@ class Batch(_message.Message):
     assignment: int
     base_offset: int
     batches: bytes
+    columns: RecordColumns
+    credit_bytes: int
     high_watermark: int
+    leader_epoch: int
     next_offset: int
     record_count: int
     records: _common_pb2.ConsumedRecordList
     seek_id: int
-    def __init__(self, assignment: _Optional[int] = ..., base_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., record_count: _Optional[int] = ..., seek_id: _Optional[int] = ..., aborted_transactions: _Optional[_Iterable[_Union[AbortedTransaction, _Mapping]]] = ..., records: _Optional[_Union[_common_pb2.ConsumedRecordList, _Mapping]] = ..., batches: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, assignment: _Optional[int] = ..., base_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., record_count: _Optional[int] = ..., seek_id: _Optional[int] = ..., aborted_transactions: _Optional[_Iterable[_Union[AbortedTransaction, _Mapping]]] = ..., leader_epoch: _Optional[int] = ..., credit_bytes: _Optional[int] = ..., columns: _Optional[_Union[RecordColumns, _Mapping]] = ..., records: _Optional[_Union[_common_pb2.ConsumedRecordList, _Mapping]] = ..., batches: _Optional[bytes] = ...) -> None: ...
+
+class BytesColumn(_message.Message):
+    __slots__ = ["data", "lengths", "nulls"]
+    DATA_FIELD_NUMBER: _ClassVar[int]
+    LENGTHS_FIELD_NUMBER: _ClassVar[int]
+    NULLS_FIELD_NUMBER: _ClassVar[int]
+    data: bytes
+    lengths: bytes
+    nulls: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, lengths: _Optional[bytes] = ..., nulls: _Optional[_Iterable[int]] = ..., data: _Optional[bytes] = ...) -> None: ...
 
 class Commit(_message.Message):
     __slots__ = ["commit_id", "positions"]
@@ -106,12 +122,14 @@ class Committed(_message.Message):
     def __init__(self, commit_id: _Optional[int] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., problems: _Optional[_Iterable[_Union[PartitionProblem, _Mapping]]] = ...) -> None: ...
 
 class ConsumeInitial(_message.Message):
-    __slots__ = ["client_id", "cluster_id", "credit", "form", "group", "isolation", "max_batch_bytes", "partitions", "rack", "routing", "seeks_on_damage", "start", "with_lag"]
+    __slots__ = ["client_id", "cluster_id", "columns", "credit", "form", "group", "gzip", "isolation", "max_batch_bytes", "partitions", "rack", "routing", "seeks_on_damage", "start", "with_lag"]
     CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
+    COLUMNS_FIELD_NUMBER: _ClassVar[int]
     CREDIT_FIELD_NUMBER: _ClassVar[int]
     FORM_FIELD_NUMBER: _ClassVar[int]
     GROUP_FIELD_NUMBER: _ClassVar[int]
+    GZIP_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_FIELD_NUMBER: _ClassVar[int]
     MAX_BATCH_BYTES_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
@@ -122,9 +140,11 @@ class ConsumeInitial(_message.Message):
     WITH_LAG_FIELD_NUMBER: _ClassVar[int]
     client_id: str
     cluster_id: str
+    columns: bool
     credit: Credit
     form: _common_pb2.RecordForm
     group: GroupSubscription
+    gzip: bool
     isolation: _common_pb2.Isolation
     max_batch_bytes: int
     partitions: ExplicitPartitions
@@ -133,7 +153,7 @@ class ConsumeInitial(_message.Message):
     seeks_on_damage: bool
     start: StartPosition
     with_lag: bool
-    def __init__(self, client_id: _Optional[str] = ..., cluster_id: _Optional[str] = ..., partitions: _Optional[_Union[ExplicitPartitions, _Mapping]] = ..., group: _Optional[_Union[GroupSubscription, _Mapping]] = ..., start: _Optional[_Union[StartPosition, _Mapping]] = ..., isolation: _Optional[_Union[_common_pb2.Isolation, str]] = ..., form: _Optional[_Union[_common_pb2.RecordForm, str]] = ..., rack: _Optional[str] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., credit: _Optional[_Union[Credit, _Mapping]] = ..., max_batch_bytes: _Optional[int] = ..., with_lag: bool = ..., seeks_on_damage: bool = ...) -> None: ...
+    def __init__(self, client_id: _Optional[str] = ..., cluster_id: _Optional[str] = ..., partitions: _Optional[_Union[ExplicitPartitions, _Mapping]] = ..., group: _Optional[_Union[GroupSubscription, _Mapping]] = ..., start: _Optional[_Union[StartPosition, _Mapping]] = ..., isolation: _Optional[_Union[_common_pb2.Isolation, str]] = ..., form: _Optional[_Union[_common_pb2.RecordForm, str]] = ..., rack: _Optional[str] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., credit: _Optional[_Union[Credit, _Mapping]] = ..., max_batch_bytes: _Optional[int] = ..., with_lag: bool = ..., seeks_on_damage: bool = ..., columns: bool = ..., gzip: bool = ...) -> None: ...
 
 class ConsumeInitialized(_message.Message):
     __slots__ = ["broker_id", "cluster_id", "heartbeat_interval", "member_id"]
@@ -208,12 +228,14 @@ class Credit(_message.Message):
     def __init__(self, records: _Optional[int] = ..., bytes: _Optional[int] = ...) -> None: ...
 
 class EndOfPartition(_message.Message):
-    __slots__ = ["assignment", "next_offset"]
+    __slots__ = ["assignment", "next_offset", "seek_id"]
     ASSIGNMENT_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    SEEK_ID_FIELD_NUMBER: _ClassVar[int]
     assignment: int
     next_offset: int
-    def __init__(self, assignment: _Optional[int] = ..., next_offset: _Optional[int] = ...) -> None: ...
+    seek_id: int
+    def __init__(self, assignment: _Optional[int] = ..., next_offset: _Optional[int] = ..., seek_id: _Optional[int] = ...) -> None: ...
 
 class ExplicitPartition(_message.Message):
     __slots__ = ["last_leader_epoch", "partition", "start", "topic", "topic_id"]
@@ -278,10 +300,11 @@ class FetchResponse(_message.Message):
     def __init__(self, partitions: _Optional[_Iterable[_Union[FetchedPartition, _Mapping]]] = ...) -> None: ...
 
 class FetchedPartition(_message.Message):
-    __slots__ = ["aborted_transactions", "batches", "high_watermark", "last_stable_offset", "leader", "log_start_offset", "next_offset", "partition", "preferred_replica", "problem", "records", "topic"]
+    __slots__ = ["aborted_transactions", "batches", "high_watermark", "last_leader_epoch", "last_stable_offset", "leader", "log_start_offset", "next_offset", "partition", "preferred_replica", "problem", "records", "topic"]
     ABORTED_TRANSACTIONS_FIELD_NUMBER: _ClassVar[int]
     BATCHES_FIELD_NUMBER: _ClassVar[int]
     HIGH_WATERMARK_FIELD_NUMBER: _ClassVar[int]
+    LAST_LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
     LAST_STABLE_OFFSET_FIELD_NUMBER: _ClassVar[int]
     LEADER_FIELD_NUMBER: _ClassVar[int]
     LOG_START_OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -294,6 +317,7 @@ class FetchedPartition(_message.Message):
     aborted_transactions: _containers.RepeatedCompositeFieldContainer[AbortedTransaction]
     batches: bytes
     high_watermark: int
+    last_leader_epoch: int
     last_stable_offset: int
     leader: _common_pb2.Leader
     log_start_offset: int
@@ -303,7 +327,7 @@ class FetchedPartition(_message.Message):
     problem: _common_pb2.Problem
     records: _common_pb2.ConsumedRecordList
     topic: str
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., log_start_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., last_stable_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., preferred_replica: _Optional[_Union[PreferredReplica, _Mapping]] = ..., aborted_transactions: _Optional[_Iterable[_Union[AbortedTransaction, _Mapping]]] = ..., records: _Optional[_Union[_common_pb2.ConsumedRecordList, _Mapping]] = ..., batches: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., log_start_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., last_stable_offset: _Optional[int] = ..., next_offset: _Optional[int] = ..., leader: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., preferred_replica: _Optional[_Union[PreferredReplica, _Mapping]] = ..., aborted_transactions: _Optional[_Iterable[_Union[AbortedTransaction, _Mapping]]] = ..., last_leader_epoch: _Optional[int] = ..., records: _Optional[_Union[_common_pb2.ConsumedRecordList, _Mapping]] = ..., batches: _Optional[bytes] = ...) -> None: ...
 
 class GroupSubscription(_message.Message):
     __slots__ = ["assignor", "direct_reads", "group_id", "instance_id", "member_id", "rebalance_timeout", "session_timeout", "topic_pattern", "topics"]
@@ -432,6 +456,26 @@ class PreferredReplica(_message.Message):
     address: str
     broker_id: int
     def __init__(self, broker_id: _Optional[int] = ..., address: _Optional[str] = ...) -> None: ...
+
+class RecordColumns(_message.Message):
+    __slots__ = ["header_counts", "header_name_indexes", "header_names", "header_values", "keys", "offsets", "timestamps_ms", "values"]
+    HEADER_COUNTS_FIELD_NUMBER: _ClassVar[int]
+    HEADER_NAMES_FIELD_NUMBER: _ClassVar[int]
+    HEADER_NAME_INDEXES_FIELD_NUMBER: _ClassVar[int]
+    HEADER_VALUES_FIELD_NUMBER: _ClassVar[int]
+    KEYS_FIELD_NUMBER: _ClassVar[int]
+    OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMPS_MS_FIELD_NUMBER: _ClassVar[int]
+    VALUES_FIELD_NUMBER: _ClassVar[int]
+    header_counts: bytes
+    header_name_indexes: bytes
+    header_names: _containers.RepeatedScalarFieldContainer[str]
+    header_values: BytesColumn
+    keys: BytesColumn
+    offsets: bytes
+    timestamps_ms: bytes
+    values: BytesColumn
+    def __init__(self, offsets: _Optional[bytes] = ..., timestamps_ms: _Optional[bytes] = ..., keys: _Optional[_Union[BytesColumn, _Mapping]] = ..., values: _Optional[_Union[BytesColumn, _Mapping]] = ..., header_counts: _Optional[bytes] = ..., header_names: _Optional[_Iterable[str]] = ..., header_name_indexes: _Optional[bytes] = ..., header_values: _Optional[_Union[BytesColumn, _Mapping]] = ...) -> None: ...
 
 class Resume(_message.Message):
     __slots__ = ["assignments"]
