@@ -4,7 +4,8 @@ import pkgutil
 
 from . import aio
 from ._admin import GroupInfo, PartitionInfo, TopicInfo
-from ._blocking import Client, Consumer, Producer
+from ._blocking import Client, Producer
+from ._blocking_consumer import Consumer
 from ._connection import Tls
 from ._errors import (
     AccessError,

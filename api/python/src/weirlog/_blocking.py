@@ -9,15 +9,16 @@ from time import monotonic
 from typing import Concatenate, ParamSpec, Self, Unpack
 
 from . import _admin, _partitions, _queue_control, _queues, _write
-from ._base import BaseClient, BaseConsumer, ConsumerOptions, ProducerOptions
+from ._base import BaseClient, ProducerOptions
+from ._base_consumer import ConsumerOptions
+from ._blocking_consumer import Consumer
 from ._cluster import Cluster
 from ._consumer import ConsumerCore
-from ._errors import ClosedError
 from ._producer import Delivery, ProducerCore
 from ._queues import Job
-from ._records import Data, Headers, Position, Record, encode
-from ._runtime import T, Work, check_positive
-from ._session import Session
+from ._records import Data, Headers, encode
+from ._runtime import T, Work
+from ._session import Session, close_blocking
 from ._subscription import Subscription
 from ._worker import HandlerThreads, Worker
 
@@ -54,69 +55,13 @@ class Producer:
 
     def close(self) -> None:
         """Refuses further records, and flushes."""
-        _close(self._session, self._core.close())
+        close_blocking(self._session, self._core.close())
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.close()
-
-
-class Consumer(BaseConsumer):
-    """Iterates over records. Requesting more marks the earlier ones as processed.
-
-    Only one thread may read, but any thread may close the consumer.
-    """
-
-    def __iter__(self) -> Self:
-        self._core.check_usable()
-        return self
-
-    def __next__(self) -> Record:
-        if records := self._core.take(1) or self._wait(1, self._core.subscription.idle_timeout):
-            return records[0]
-        raise StopIteration
-
-    def poll(self, timeout: float | None = None, *, max_records: int = 500) -> list[Record]:
-        """Waits for the next records. Returns an empty list after `timeout` seconds, or when the client stops."""
-        check_positive(max_records=max_records)
-        self._core.check_usable()
-        return self._wait(max_records, timeout)
-
-    def commit(self) -> None:
-        """Commits all records that the consumer has returned."""
-        self._runtime.run(self._core.commit())
-
-    def seek(self, topic: str, partition: int, position: Position) -> None:
-        """Sets the position from which an assigned partition is read."""
-        self._runtime.run(self._core.seek(topic, partition, position))
-
-    def close(self) -> None:
-        """Commits the processed records, unless `auto_commit` is off, and leaves the group."""
-        _close(self._core.session, self._core.close())
-
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.close()
-
-    def _wait(self, limit: int, timeout: float | None) -> list[Record]:
-        started = monotonic()
-        while not (records := self._core.take(limit)) and not self._core.ended:
-            left = None if timeout is None else started + timeout - monotonic()
-            if left is not None and left <= 0:
-                break
-            with contextlib.suppress(ClosedError):
-                self._runtime.run(self._core.wait(left))
-        return records
-
-
-def _close(session: Session, closing: Work[None]) -> None:
-    if not (future := session.begin_close(closing)).done():
-        session.runtime.wait(future)
-    future.result()
 
 
 def _method(call: Callable[Concatenate[Cluster, P], Work[T]]) -> Callable[Concatenate[BaseClient, P], T]:
@@ -190,11 +135,11 @@ class Client(BaseClient):
                 runtime.wait(running)
             finally:
                 if not running.done():
-                    _close(self._session, worker.close())
+                    close_blocking(self._session, worker.close())
 
     def close(self) -> None:
         """Closes the client's workers, consumers and producers, and then its connections."""
-        _close(self._session, self._session.close())
+        close_blocking(self._session, self._session.close())
 
     def __enter__(self) -> Self:
         return self

@@ -73,3 +73,13 @@ class Session:
     def _at_exit(self) -> None:
         if self.runtime.started:
             self.begin_close(self.close()).result()
+
+
+def close_blocking(session: Session, closing: Work[None]) -> None:
+    if not (future := session.begin_close(closing)).done():
+        session.runtime.wait(future)
+    future.result()
+
+
+async def close_async(session: Session, closing: Work[None]) -> None:
+    await asyncio.shield(asyncio.wrap_future(session.begin_close(closing)))

@@ -3,7 +3,7 @@
 import uuid
 from collections.abc import Mapping, Sequence
 
-from ._base import BaseConsumer
+from ._base_consumer import BaseConsumer
 from ._cluster import Cluster
 from ._proto import transactions_pb2 as pb
 from ._queues import Job
