@@ -1,6 +1,7 @@
 """The parts that need no broker."""
 
 import asyncio
+import itertools
 import pickle
 import random
 import time
@@ -16,6 +17,7 @@ from weirlog._proto import common_pb2, producer_pb2
 from weirlog._proto import consumer_pb2 as pb
 from weirlog._reading import Reading
 from weirlog._records import decode, encode, key_hash
+from weirlog._serialize import append_request, entry
 from weirlog._subscription import Subscription
 
 
@@ -24,6 +26,14 @@ class ValuesTest(unittest.TestCase):
         known = {b"": 275646681, b"21": -973932308, b"abc": 479470107, b"a-little-bit-long-string": -985981536}
         for key, expected in known.items():
             self.assertEqual(expected & 0x7FFFFFFF, key_hash(key))
+
+    def test_records_are_serialized_as_protobuf_does(self):
+        data = [None, "é", *map(bytes, (0, 125, 126, 127, 128, 16_380, 16_384))]
+        records = list(itertools.product(data, [None, *data[2:]], [(), {"h": None}]))
+        request = producer_pb2.AppendRequest(topic="t")
+        serialized = append_request(request, [entry(*record) for record in records])
+        request.records.records.extend(encode(*record) for record in records)
+        self.assertEqual(request.SerializeToString(), serialized)
 
     def test_scram_gives_the_example_of_rfc_7677_and_refuses_weak_challenges(self):
         scram = Scram("user", "pencil", "rOprNGfwEbeRWgbNEkqO")
@@ -62,6 +72,7 @@ class FaultyLeader:
             raise failure.error(maybe_stored=failure.uncertain) from None
 
     async def call(self, _method, request, response, *_):
+        request = producer_pb2.AppendRequest.FromString(request)
         values, writer = [record.value for record in request.records.records], request.producer
         fault = self.chance.choice(["forget", "refuse", "lose request", "lose answer", *[None] * 8])
         if fault == "forget":
@@ -89,7 +100,7 @@ class LaneTest(unittest.TestCase):
         leader, lane = FaultyLeader(chance), Lane(producer_pb2.AppendRequest(), "", 1000)
         for batch in range(300):
             values = [b"bad" if chance.random() < 0.1 else b"%03d-%d" % (batch, index) for index in range(5)]
-            for count, result in await lane.deliver(leader, list(map(encode, values)), time.monotonic() + 60):
+            for count, result in await lane.deliver(leader, list(map(entry, values)), time.monotonic() + 60):
                 run, values = values[:count], values[count:]
                 if isinstance(result, weirlog.Written):
                     self.assertEqual(run, leader.log[result.offset : result.offset + count])

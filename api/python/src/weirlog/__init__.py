@@ -6,7 +6,7 @@ from . import aio
 from ._admin import GroupInfo, PartitionInfo, TopicInfo
 from ._blocking import Client, Producer
 from ._blocking_consumer import Consumer
-from ._connection import Tls
+from ._delivery import Delivery
 from ._errors import (
     AccessError,
     AlreadyExistsError,
@@ -23,12 +23,13 @@ from ._errors import (
     UnavailableError,
     WeirlogError,
 )
+from ._metrics import Metrics
 from ._partitions import Fetched
-from ._producer import Delivery
 from ._queue_control import QueueInfo
 from ._queues import Job
 from ._reading import Assignment
 from ._records import NewRecord, Position, Record, Written
+from ._transport import Tls
 from ._worker import Bury, Retry
 
 # Stubs that a program generates from the contract are named weirlog.v1. This package must not hide them.
@@ -49,6 +50,7 @@ __all__ = [
     "ForkedError",
     "GroupInfo",
     "Job",
+    "Metrics",
     "NewRecord",
     "NotFoundError",
     "OffsetOutOfRangeError",

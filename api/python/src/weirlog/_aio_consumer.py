@@ -6,10 +6,10 @@ from time import monotonic
 from typing import Self
 
 from ._base_consumer import BaseConsumer
+from ._closing import close_async
 from ._errors import ClosedError
 from ._records import Position, Record
 from ._runtime import check_positive
-from ._session import close_async
 
 _RECORDS_PER_TURN = 256
 
@@ -49,7 +49,7 @@ class Consumer(BaseConsumer):
 
     async def close(self) -> None:
         """Commits the processed records, unless `auto_commit` is off, and leaves the group."""
-        await close_async(self._core.session, self._core.close())
+        await close_async(self._core.session, self._core.close)
 
     async def __aenter__(self) -> Self:
         await self._open(close_if_cancelled=True)

@@ -1,15 +1,18 @@
 """Base classes and options shared by the blocking and asyncio interfaces."""
 
+import contextlib
 import signal
 from collections.abc import Callable, Sequence
 from typing import TypedDict
 
 from ._cluster import Cluster
-from ._connection import Tls
 from ._login import Login
-from ._records import Compression
+from ._metrics import Metrics
+from ._records import Compression, Record
 from ._runtime import Runtime, check_fork, check_positive
 from ._session import Session
+from ._tracing import TracerProvider, Tracing
+from ._transport import Tls, Transport
 
 
 class ProducerOptions(TypedDict, total=False):
@@ -34,13 +37,32 @@ class BaseClient:
         password: str | None = None,
         client_id: str = "weirlog-python",
         timeout: float = 30,
+        bootstrap_only: bool = False,
+        same_cluster: bool = False,
+        proxy: str | bool = True,
+        tracing: bool | TracerProvider = False,
     ) -> None:
         """Connects at the first use. One address is enough. `timeout` limits a call with its retries, in seconds."""
         check_fork()
         check_positive(timeout=timeout)
         if isinstance(addresses, str):
             addresses = [address.strip() for address in addresses.split(",")]
-        self._session = Session(Cluster(addresses, tls, Login(token, user, password), client_id, timeout))
+        login, transport = Login(token, user, password), Transport(tls, proxy, client_id)
+        cluster = Cluster(
+            addresses, transport, login, timeout, bootstrap_only=bootstrap_only, same_cluster=same_cluster
+        )
+        if tracing:
+            cluster.tracing = Tracing(None if tracing is True else tracing, client_id)
+        self._session = Session(cluster)
+
+    def metrics(self) -> Metrics:
+        """Returns the client's counters without asking a broker. Any thread may call it."""
+        return self._session.metrics()
+
+    def process_span(self, record: Record, group: str | None = None) -> contextlib.AbstractContextManager[object]:
+        """Runs a `with` block in a span that continues the record's trace. Does nothing without `tracing`."""
+        tracing = self._session.cluster.tracing
+        return tracing.process(record, group) if tracing else contextlib.nullcontext()
 
     @property
     def stopping(self) -> bool:

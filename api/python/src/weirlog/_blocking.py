@@ -12,13 +12,16 @@ from . import _admin, _partitions, _queue_control, _queues, _write
 from ._base import BaseClient, ProducerOptions
 from ._base_consumer import ConsumerOptions
 from ._blocking_consumer import Consumer
+from ._closing import close_blocking, keep_interruption
 from ._cluster import Cluster
 from ._consumer import ConsumerCore
-from ._producer import Delivery, ProducerCore
+from ._delivery import Delivery, TracedSend
+from ._producer import ProducerCore
 from ._queues import Job
-from ._records import Data, Headers, encode
+from ._records import Data, Headers, encode, to_bytes
 from ._runtime import T, Work
-from ._session import Session, close_blocking
+from ._serialize import entry
+from ._session import Session
 from ._subscription import Subscription
 from ._worker import HandlerThreads, Worker
 
@@ -31,6 +34,7 @@ class Producer:
     def __init__(self, session: Session, core: ProducerCore) -> None:
         self._session = session
         self._core = core
+        self._tracing = session.cluster.tracing
 
     def send(
         self,
@@ -42,32 +46,42 @@ class Producer:
         partition: int | None = None,
         timestamp: datetime | None = None,
     ) -> Delivery:
-        """Buffers a record. Waits only to look up a new topic, and while the buffer is full."""
-        record, started = encode(value, key, headers, timestamp), 0.0
-        while not (delivery := self._core.offer(topic, partition, record)):
-            started = started or monotonic()
-            self._session.runtime.run(self._core.prepare(topic, partition, started))
-        return delivery
+        """Buffers a record. Waits at most `max_block`: to look up a new topic, and while the buffer is full."""
+        if key is not None:
+            key = to_bytes(key)
+        if self._tracing:
+            with TracedSend(self._tracing, topic, encode(value, key, headers, timestamp)) as traced:
+                return traced.follow(self._buffer(topic, partition, key, traced.entry))
+        return self._buffer(topic, partition, key, entry(value, key, headers, timestamp))
 
     def flush(self) -> None:
         """Waits for all records sent so far. Raises a failure that no Delivery has raised yet."""
         self._session.runtime.run(self._core.flush())
 
-    def close(self) -> None:
-        """Refuses further records, and flushes."""
-        close_blocking(self._session, self._core.close())
+    def close(self, timeout: float | None = None) -> None:
+        """Refuses further records, and flushes. Records that are not acknowledged within `timeout` fail."""
+        close_blocking(self._session, self._core.close, timeout)
 
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, *raised: object) -> None:
+        with keep_interruption(*raised):
+            self.close()
+
+    def _buffer(self, topic: str, partition: int | None, key: bytes | None, record: bytes) -> Delivery:
+        prepare, park = None, False
+        while not (delivery := self._core.offer(topic, partition, key, record, park)):
+            prepare = prepare or functools.partial(self._core.prepare, topic, partition, monotonic())
+            park = self._session.runtime.run(self._session.counted(prepare))
+        return delivery
 
 
 def _method(call: Callable[Concatenate[Cluster, P], Work[T]]) -> Callable[Concatenate[BaseClient, P], T]:
     @functools.wraps(call)
     def method(client: BaseClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return client._session.runtime.run(call(client._session.cluster, *args, **kwargs))
+        session = client._session
+        return session.runtime.run(session.counted(lambda: call(session.cluster, *args, **kwargs)))
 
     return method
 
@@ -123,7 +137,8 @@ class Client(BaseClient):
 
         def handle(job: Job) -> BaseException | None:
             try:
-                return TypeError(not_awaited) if inspect.iscoroutine(handler(job)) else None
+                with self.process_span(job.record, queue):
+                    return TypeError(not_awaited) if inspect.iscoroutine(handler(job)) else None
             except BaseException as raised:
                 return raised
 
@@ -135,14 +150,18 @@ class Client(BaseClient):
                 runtime.wait(running)
             finally:
                 if not running.done():
-                    close_blocking(self._session, worker.close())
+                    close_blocking(self._session, worker.close)
 
-    def close(self) -> None:
-        """Closes the client's workers, consumers and producers, and then its connections."""
-        close_blocking(self._session, self._session.close())
+    def close(self, timeout: float | None = None) -> None:
+        """Closes the client's workers, consumers and producers within `timeout`, and then its connections."""
+        try:
+            close_blocking(self._session, self._session.close, timeout)
+        finally:
+            self._session.runtime.join()
 
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, *raised: object) -> None:
+        with keep_interruption(*raised):
+            self.close()

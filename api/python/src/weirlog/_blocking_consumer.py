@@ -5,10 +5,10 @@ from time import monotonic
 from typing import Self
 
 from ._base_consumer import BaseConsumer
+from ._closing import close_blocking
 from ._errors import ClosedError
 from ._records import Position, Record
 from ._runtime import check_positive
-from ._session import close_blocking
 
 
 class Consumer(BaseConsumer):
@@ -42,7 +42,7 @@ class Consumer(BaseConsumer):
 
     def close(self) -> None:
         """Commits the processed records, unless `auto_commit` is off, and leaves the group."""
-        close_blocking(self._core.session, self._core.close())
+        close_blocking(self._core.session, self._core.close)
 
     def __enter__(self) -> Self:
         return self

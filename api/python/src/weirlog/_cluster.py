@@ -1,19 +1,28 @@
-"""Chooses brokers and retries calls. Any broker answers any request, so a leader's address is only a hint."""
+"""Chooses brokers and retries calls. Any broker answers any request, so a leader's address is only a hint.
+
+Only a given address decides which cluster the client belongs to. A learned address may lead to another one, as behind
+a tunnel. Each connection is therefore verified before its first call, and each call names its cluster.
+"""
 
 import asyncio
 import random
 import re
 from collections.abc import Awaitable, Callable, Sequence
+from math import inf
 from time import monotonic
 from typing import Literal
 
 from google.protobuf.message import Message
 
-from ._connection import Connection, R, Tls, read_credentials
+from ._connection import Connection, R
 from ._failure import Failure
+from ._identity import Identity
 from ._login import Login
+from ._metrics import Counters
 from ._proto import cluster_pb2
-from ._runtime import T, wait_for
+from ._runtime import T, log, wait_for
+from ._tracing import Tracing
+from ._transport import Transport
 
 METADATA_MAX_AGE = 60.0
 _ATTEMPT_SECONDS = 10.0
@@ -29,23 +38,39 @@ Writes = Literal["repeatable", "once"] | None
 class Cluster:
     """Belongs to the client's thread. Times are seconds."""
 
-    def __init__(self, addresses: Sequence[str], tls: Tls | None, login: Login, client_id: str, timeout: float) -> None:
+    def __init__(
+        self,
+        addresses: Sequence[str],
+        transport: Transport,
+        login: Login,
+        timeout: float,
+        *,
+        bootstrap_only: bool,
+        same_cluster: bool,
+    ) -> None:
         for address in addresses or [""]:
             parts = re.fullmatch(r"(?:[\w.-]+|\[[\w:.%]+\]):(\d{1,5})", address)
             if not parts or not 0 < int(parts[1]) < 65536:
                 raise ValueError(f"an address must be host:port, such as 127.0.0.1:7171, not {address!r}")
-        if not (client_id.isascii() and client_id.isprintable()):
-            raise ValueError("client_id must be one line of ASCII text")
-        self.client_id = client_id
+        self.client_id = transport.client_id
+        self.transport = transport
+        self.bootstrap_only = bootstrap_only
+        self.counters = Counters()
+        self.tracing: Tracing | None = None
         self.timeout = timeout
         self._bootstrap = list(addresses)
         self._addresses = list(addresses)
-        self._credentials = read_credentials(tls) if tls else None
+        self._same_cluster = same_cluster
         self._login = login
         self._connections: dict[str, Connection] = {}
         self._failed_at: dict[str, float] = {}
-        self._discovered_at: float | None = None
+        self._foreign_at: dict[str, float] = {}
+        self._identity: Identity | None = None
         self._closed = asyncio.Event()
+
+    @property
+    def id(self) -> str:
+        return self._identity.name if self._identity else ""
 
     async def call(self, method: str, request: Message, response: type[R], *, writes: Writes = None) -> R:
         return await self.retry(lambda to, timeout: to.call(method, request, response, timeout), writes=writes)
@@ -59,15 +84,14 @@ class Cluster:
         limit = self.timeout if writes == "once" else _ATTEMPT_SECONDS
         attempts, maybe_stored = 0, False
         while not self._closed.is_set():
+            self.counters.retries += attempts > 0
             attempts += 1
             connection = self._connection(prefer)
             try:
-                return await self._attempt(attempt, connection, min(deadline, monotonic() + limit))
+                return await self._attempt(attempt, connection, started, min(deadline, monotonic() + limit))
             except Failure as caught:
                 failure = caught
             maybe_stored |= failure.uncertain and writes is not None
-            if failure.of_broker:
-                self.avoid(connection.address)
             if failure.reason == "DEADLINE_EXCEEDED":
                 limit *= 2  # A slow network or a quota may need longer.
             delay = max(min(0.01 * 2 ** min(attempts, 7), 1) * random.uniform(0.8, 1.2), failure.retry_delay or 0)
@@ -77,6 +101,13 @@ class Cluster:
                 raise failure.error(maybe_stored=maybe_stored)
             await wait_for(self._closed, delay)
         raise Failure("CLOSED", "the client is closed: create a new one").error(maybe_stored=maybe_stored)
+
+    async def attempt_at(self, address: str, attempt: Attempt[T]) -> T:
+        """Makes one attempt at exactly this broker. Raises a Failure."""
+        if self._closed.is_set() or not self.usable(address):
+            raise Failure("UNAVAILABLE", f"the client does not use {address} at present")
+        now = monotonic()
+        return await self._attempt(attempt, self._connection(address), now, now + min(self.timeout, _ATTEMPT_SECONDS))
 
     async def leaders(self, topic: str, deadline: float | None = None) -> cluster_pb2.TopicLeaders:
         async def attempt(connection: Connection, timeout: float) -> cluster_pb2.TopicLeaders:
@@ -88,60 +119,108 @@ class Cluster:
 
         return await self.retry(attempt, deadline=deadline)
 
+    def usable(self, address: str) -> bool:
+        """Returns whether the client knows the address, may use it, and has not seen it fail lately."""
+        return address in self._addresses and monotonic() - self._failed_at.get(address, -inf) >= _AVOID_SECONDS
+
     def avoid(self, address: str) -> None:
         self._failed_at[address] = monotonic()
+        if connection := self._connections.get(address):
+            connection.verified_at = -inf  # Another process may answer next.
 
     def close(self) -> None:
         self._closed.set()
+        self._login.close()
         while self._connections:
             self._connections.popitem()[1].close()
 
     def _may_pass(self, failure: Failure, attempts: int, started: float) -> bool:
         if failure.reason in ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION"):
             return monotonic() - started < _PROPAGATION_SECONDS
-        if failure.reason == "TLS_FAILED" and self._discovered_at is None:
+        if failure.reason == "TLS_FAILED" and self._identity is None:
             return attempts < len(self._addresses)
         return failure.transient
 
-    async def _attempt(self, attempt: Attempt[T], connection: Connection, deadline: float) -> T:
-        token = connection.token
+    async def _attempt(self, attempt: Attempt[T], to: Connection, started: float, deadline: float) -> T:
+        token, sent = None, False
         try:
-            await self._prepare(connection, deadline)
-            result = await attempt(connection, deadline - monotonic())
+            if unverified := monotonic() - to.verified_at > METADATA_MAX_AGE:
+                to.expected = None if self._may_adopt(to) else self._identity
+            token = await self._login.apply(to, deadline - monotonic())
+            if unverified:
+                await self._describe(to, [], deadline - monotonic())
+            to.expected, sent = self._identity, True
+            result = await attempt(to, deadline - monotonic())
         except Failure as failure:
-            if token and self._login.renews(failure):
-                failure.retry_delay = 0
-                if connection.token == token:
-                    connection.token = None
+            failure.uncertain &= sent
+            if token:
+                self._login.on_failure(to, token, failure, started)
+            self._on_failure(to, failure)
             raise
-        self._failed_at.pop(connection.address, None)
+        self._failed_at.pop(to.address, None)
         return result
 
-    async def _prepare(self, connection: Connection, deadline: float) -> None:
-        try:
-            await self._login.apply(connection, deadline - monotonic())
-            if self._discovered_at is None or monotonic() - self._discovered_at > METADATA_MAX_AGE:
-                await self._describe(connection, [], deadline - monotonic())
-        except Failure as failure:
-            failure.uncertain = False  # The request itself was not sent.
-            raise
+    def _on_failure(self, to: Connection, failure: Failure) -> None:
+        if failure.reason == "CLUSTER_MISMATCH":
+            self._on_mismatch(to, failure)
+        if failure.of_broker:
+            self.avoid(to.address)
+        # A channel reconnects by itself, but always with its first certificate.
+        broken = failure.reason in ("UNAVAILABLE", "TLS_FAILED", "LOGIN_EXPIRED")
+        if broken and self._connections.get(to.address) is to and to.tls_files != self.transport.tls_files():
+            self._connections.pop(to.address).close()
+
+    def _on_mismatch(self, to: Connection, failure: Failure) -> None:
+        """Has every broker asked again for its cluster, which may have been made anew."""
+        for connection in self._connections.values():
+            connection.verified_at = -inf
+        failure.uncertain = False
+        failure.message = f"{to.address} does not belong to the cluster {self._identity}"
+        if to.address not in self._bootstrap:
+            if to.address not in self._foreign_at:
+                log.warning("%s and is avoided: check the advertised addresses, or set bootstrap_only", failure.message)
+            self._foreign_at[to.address] = monotonic()
+            failure.reason = "UNAVAILABLE"
+        elif self._same_cluster:
+            self.avoid(to.address)
+        else:
+            failure.retry_delay = 0
+
+    def _may_adopt(self, to: Connection) -> bool:
+        return to.address in self._bootstrap and not self._same_cluster
 
     async def _describe(self, to: Connection, topics: list[str], timeout: float) -> cluster_pb2.DescribeClusterResponse:
         request = cluster_pb2.DescribeClusterRequest(topics=topics)
         found = await to.call("ClusterService/DescribeCluster", request, cluster_pb2.DescribeClusterResponse, timeout)
-        self._discovered_at = monotonic()
-        self._addresses = list(dict.fromkeys(self._bootstrap + [broker.address for broker in found.brokers]))
+        self._verify(to, Identity(found.cluster_id, found.cluster_identity))
+        if not self.bootstrap_only:
+            self._addresses = list(dict.fromkeys(self._bootstrap + [broker.address for broker in found.brokers]))
         for gone in self._connections.keys() - {to.address, *self._addresses}:
             self._connections.pop(gone).close()
             self._failed_at.pop(gone, None)
+            self._foreign_at.pop(gone, None)
         return found
 
+    def _verify(self, to: Connection, found: Identity) -> None:
+        if self._identity and not self._identity.admits(found):
+            if not self._may_adopt(to):
+                raise Failure("CLUSTER_MISMATCH", f"{to.address} belongs to the cluster {found}")
+            log.warning("the client follows %s from the cluster %s to %s", to.address, self._identity, found)
+            self._foreign_at.clear()
+            self._failed_at = {one: at for one, at in self._failed_at.items() if one in self._bootstrap}
+            for connection in self._connections.values():
+                connection.verified_at = -inf
+        if to.address in self._bootstrap:
+            self._identity = found
+        self._foreign_at.pop(to.address, None)
+        to.verified_at = monotonic()
+
     def _connection(self, prefer: str) -> Connection:
-        """Returns the preferred broker unless it failed lately, or else the one whose last failure is the oldest."""
-        never = float("-inf")
+        """Returns the preferred broker if it is usable, or else the one whose last failure is the oldest."""
         address = prefer
-        if prefer not in self._addresses or monotonic() - self._failed_at.get(prefer, never) < _AVOID_SECONDS:
-            address = min(self._addresses, key=lambda one: self._failed_at.get(one, never))
+        if not self.usable(prefer):
+            own = [one for one in self._addresses if monotonic() - self._foreign_at.get(one, -inf) >= _AVOID_SECONDS]
+            address = min(own, key=lambda one: self._failed_at.get(one, -inf))
         if address not in self._connections:
-            self._connections[address] = Connection(address, self._credentials, self.client_id)
+            self._connections[address] = Connection(address, self.transport)
         return self._connections[address]

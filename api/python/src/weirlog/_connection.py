@@ -4,83 +4,44 @@ They use grpcio's threaded API: grpc.aio shares one poller among event loops, an
 """
 
 import asyncio
-import contextlib
-import os
 import queue
-import ssl
+import sys
 import threading
-from collections.abc import Callable
-from dataclasses import dataclass
-from pathlib import Path
-from typing import Any, Generic, TypeVar
+from collections.abc import Iterator
+from math import inf
+from typing import Generic, TypeVar
 
 import grpc
 from google.protobuf.message import Message
 
-from ._errors import TlsError
 from ._failure import Failure, of_call
+from ._identity import Identity
+from ._runtime import from_any_thread
+from ._transport import Transport
 
 R = TypeVar("R", bound=Message)
-Metadata = tuple[tuple[str, str], ...]
-
-_OPTIONS = (
-    ("grpc.max_receive_message_length", 80 << 20),
-    # Brokers allow a ping every 10 s.
-    ("grpc.keepalive_time_ms", 15_000),
-    ("grpc.keepalive_timeout_ms", 10_000),
-    ("grpc.initial_reconnect_backoff_ms", 100),
-    ("grpc.max_reconnect_backoff_ms", 1_000),
-    # Despite its name, this is the time limit for connecting.
-    ("grpc.min_reconnect_backoff_ms", 5_000),
-    ("grpc.dns_min_time_between_resolutions_ms", 5_000),
-    ("grpc.use_local_subchannel_pool", 1),
-)
 
 
-@dataclass(frozen=True)
-class Tls:
-    """Paths of PEM files. Without `ca`, gRPC's default authorities are trusted."""
-
-    ca: str | os.PathLike[str] | None = None
-    certificate: str | os.PathLike[str] | None = None
-    key: str | os.PathLike[str] | None = None
-
-
-def read_credentials(tls: Tls) -> grpc.ChannelCredentials:
-    """Validates the files first, because gRPC reports a bad one only as a failed connection."""
-    if (tls.certificate is None) != (tls.key is None):
-        raise ValueError("Tls needs both `certificate` and `key`, or neither")
-    try:
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        if tls.ca is not None:
-            context.load_verify_locations(tls.ca)
-        if tls.certificate is not None:
-            context.load_cert_chain(tls.certificate, tls.key, password="")
-        files = [Path(path).read_bytes() if path else None for path in (tls.ca, tls.key, tls.certificate)]
-    except OSError as cause:
-        raise TlsError("TLS_FAILED", f"{tls} must name readable, unencrypted PEM files: {cause}") from cause
-    return grpc.ssl_channel_credentials(*files)
-
-
-def _from_any_thread(action: Callable[[Any], object]) -> Callable[[Any], None]:
-    loop = asyncio.get_running_loop()
-
-    def schedule(argument: Any) -> None:
-        with contextlib.suppress(RuntimeError):  # The client has closed its loop.
-            loop.call_soon_threadsafe(action, argument)
-
-    return schedule
+def _check_gevent() -> None:
+    """A stream's threads are greenlets under gevent. Unless gRPC knows that, they block the whole process."""
+    monkey = sys.modules.get("gevent.monkey")
+    core = sys.modules.get("grpc._cython.cygrpc")
+    if monkey and monkey.is_module_patched("threading") and not getattr(core, "g_gevent_activated", True):
+        advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
+        raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
 
 
 class Stream(Generic[R]):
     """A bidirectional call. Any thread may send. The credit that the caller grants bounds the inbox."""
 
-    def __init__(self, method: grpc.StreamStreamMultiCallable, address: str, metadata: Metadata) -> None:
-        self.address = address
+    def __init__(self, method: grpc.StreamStreamMultiCallable, connection: "Connection") -> None:
+        self.address = connection.address
+        self._route, self._transport = connection.route, connection.transport
         self._outbox: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
         self._inbox: asyncio.Queue[R | Failure] = asyncio.Queue()
-        self._deliver = _from_any_thread(self._inbox.put_nowait)
-        self._call = method(iter(self._outbox.get, None), metadata=metadata)
+        self._deliver = from_any_thread(self._inbox.put_nowait)
+        self._call = method(self._requests(), metadata=connection.metadata())
+        self._call.add_callback(self._transport.note_thread)
         threading.Thread(target=self._read, name="weirlog-stream", daemon=True).start()
 
     def send(self, request: Message | None) -> None:
@@ -92,7 +53,7 @@ class Stream(Generic[R]):
             async with asyncio.timeout(timeout):
                 received = await self._inbox.get()
         except TimeoutError:
-            raise Failure("DEADLINE_EXCEEDED", f"{self.address} did not answer in time: check the broker") from None
+            raise Failure("DEADLINE_EXCEEDED", f"{self._route} did not answer in time: check the broker") from None
         if isinstance(received, Failure):
             raise received
         return received
@@ -101,55 +62,75 @@ class Stream(Generic[R]):
         self._call.cancel()
         self.send(None)
 
+    def _requests(self) -> Iterator[bytes]:
+        self._transport.note_thread()
+        while (request := self._outbox.get()) is not None:
+            yield request
+
     def _read(self) -> None:
+        self._transport.note_thread()
         end = Failure("UNAVAILABLE", f"{self.address} has ended the stream")
         try:
             for response in self._call:
                 self._deliver(response)
         except grpc.RpcError as call:
-            end = of_call(call, self.address)
+            end = of_call(call, self._route)
         except ValueError:
             pass  # The channel was closed between two reads.
         finally:
+            self.send(None)  # gRPC's thread would wait for further requests.
             self._deliver(end)
 
 
 class Connection:
     """Methods are named as in "AdminService/CreateTopic"."""
 
-    def __init__(self, address: str, credentials: grpc.ChannelCredentials | None, client_id: str) -> None:
+    def __init__(self, address: str, transport: Transport) -> None:
         self.address = address
+        self.transport = transport
         self.token: str | None = None
         self.login_lock = asyncio.Lock()
-        self._client_id = client_id
+        # The cluster that calls demand, and when the broker last proved to belong to it.
+        self.expected: Identity | None = None
+        self.verified_at = -inf
+        self.tls_files = transport.tls_files()
+        self._channel, self.route = transport.open(address, self.tls_files)
         self._closed = False
-        if credentials:
-            self._channel = grpc.secure_channel(address, credentials, _OPTIONS)
-        else:
-            self._channel = grpc.insecure_channel(address, _OPTIONS)
 
-    async def call(self, method: str, request: Message, response: type[R], timeout: float, gzip: bool = False) -> R:
+    @property
+    def cluster_id(self) -> str:
+        return self.expected.name if self.expected else ""
+
+    async def call(
+        self, method: str, request: Message | bytes, response: type[R], timeout: float, gzip: bool = False
+    ) -> R:
         self._check_open()
         call = self._channel.unary_unary(f"/weirlog.v1.{method}").future(
-            request.SerializeToString(),
+            request if isinstance(request, bytes) else request.SerializeToString(),
             timeout=timeout,
-            metadata=self._metadata(),
+            metadata=self.metadata(),
             compression=grpc.Compression.Gzip if gzip else None,
         )
         ended = asyncio.Event()
-        call.add_done_callback(_from_any_thread(lambda _: ended.set()))
+        call.add_callback(self.transport.note_thread)
+        call.add_done_callback(from_any_thread(lambda _: ended.set()))
         try:
             await ended.wait()
         finally:
             call.cancel()
         if call.code() != grpc.StatusCode.OK:
-            raise of_call(call, self.address)
+            raise of_call(call, self.route)
         return response.FromString(call.result())
 
     def stream(self, method: str, response: type[R]) -> Stream[R]:
         self._check_open()
+        _check_gevent()
         opener = self._channel.stream_stream(f"/weirlog.v1.{method}", response_deserializer=response.FromString)
-        return Stream(opener, self.address, self._metadata())
+        return Stream(opener, self)
+
+    def metadata(self) -> list[tuple[str, str]]:
+        headers = [("weirlog-client-id", self.transport.client_id), *(self.expected.headers() if self.expected else ())]
+        return [*headers, ("authorization", f"Bearer {self.token}")] if self.token else headers
 
     def close(self) -> None:
         self._closed = True
@@ -158,7 +139,3 @@ class Connection:
     def _check_open(self) -> None:
         if self._closed:
             raise Failure("UNAVAILABLE", f"the connection to {self.address} is closed")
-
-    def _metadata(self) -> Metadata:
-        name = ("weirlog-client-id", self._client_id)
-        return (name, ("authorization", f"Bearer {self.token}")) if self.token else (name,)

@@ -5,9 +5,10 @@ import contextlib
 import threading
 from time import monotonic
 
+from ._closing import NO_LIMIT, CloseLimit
 from ._cluster import METADATA_MAX_AGE
 from ._connection import Stream
-from ._errors import PartitionLostError, UnavailableError, WeirlogError, closed
+from ._errors import PartitionLostError, UnavailableError, WeirlogError, closed, is_outage
 from ._failure import Failure, of_problem
 from ._proto import consumer_pb2 as pb
 from ._reading import Cursor, Offsets, Reading, lost
@@ -126,7 +127,10 @@ class ConsumerCore:
         while self._commits:
             self._commits.popitem()[1].set_result(lost())
 
-    async def close(self) -> None:
+    def lag(self) -> int:
+        return 0
+
+    async def close(self, limit: CloseLimit = NO_LIMIT) -> None:
         with self._lock:
             self._closed = True
             self.reading.leave()
@@ -135,7 +139,7 @@ class ConsumerCore:
         if self._runner:
             if self._stream and self.subscription.group:
                 # The broker answers the last commit before it ends the stream.
-                await asyncio.wait([self._runner], timeout=self._cluster.timeout)
+                await asyncio.wait([self._runner], timeout=limit.left(self._cluster.timeout))
             self._runner.cancel()
             await asyncio.wait([self._runner])
         self.session.readers.discard(self)
@@ -158,8 +162,8 @@ class ConsumerCore:
                     await self._read_stream()
                 except PartitionLostError:
                     self.member_id = ""
-                except UnavailableError as error:
-                    if not self._opened.is_set():
+                except WeirlogError as error:
+                    if not (self._opened.is_set() and is_outage(error)):
                         raise
                     self._outage = error
                 self.wake()

@@ -3,6 +3,8 @@
 from collections.abc import Mapping
 from typing import Literal
 
+TOKEN_FUNCTION_FAILED = {"source": "token_function"}
+
 
 class WeirlogError(Exception):
     """A failed operation. A write that raises anything but OutcomeUnknownError has stored nothing.
@@ -73,8 +75,13 @@ class ClosedError(WeirlogError):
 
 
 class ForkedError(WeirlogError):
-    """The process was forked from one that had connected."""
+    """The process was forked while a client was connected."""
 
 
 def closed(what: str) -> ClosedError:
     return ClosedError("CLOSED", f"the {what} is closed: create a new one")
+
+
+def is_outage(error: WeirlogError) -> bool:
+    """Returns whether the error may pass, so that workers and consumers keep trying."""
+    return isinstance(error, UnavailableError) or TOKEN_FUNCTION_FAILED.items() <= error.metadata.items()

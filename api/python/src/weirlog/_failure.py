@@ -36,12 +36,21 @@ _REASONS_BY_TYPE = {
 }
 _TYPES = {reason: kind for kind, reasons in _REASONS_BY_TYPE.items() for reason in reasons}
 # A broker returns these errors before it writes. Any other failure without an outcome counts as uncertain.
-_REFUSALS = {*_TYPES, "STALE_RECEIPT", "GROUP_NOT_EMPTY", "POLICY_VIOLATION", "QUOTA_FULL", "UNSUPPORTED"}
+_REFUSALS = {
+    *_TYPES,
+    "CLUSTER_MISMATCH",
+    "STALE_RECEIPT",
+    "GROUP_NOT_EMPTY",
+    "POLICY_VIOLATION",
+    "QUOTA_FULL",
+    "UNSUPPORTED",
+}
 
 # gRPC reports these cases only as text. If a release rewords one, the failure counts as uncertain, which is safe.
 _NEVER_SENT = re.compile("failed to connect to all addresses|DNS resolution failed|errors resolving")
 _BAD_CERTIFICATE = re.compile("(ssl|tls) handshake failed|peer name|hostname verification", re.IGNORECASE)
 _TOO_LARGE = re.compile("message exceeds maximum size")
+_HTTP_413 = re.compile(r"http2 header with status: 413\b")
 
 
 @dataclass(eq=False)
@@ -106,6 +115,9 @@ def _of_transport(code: str, text: str, address: str) -> Failure:
         return Failure(code, f"no broker answers at {address}: {advice} [{text}]")
     if code == "RESOURCE_EXHAUSTED" and _TOO_LARGE.search(text):
         return Failure("BATCH_TOO_LARGE", f"{text}: send less at once, or raise the broker's max.request.bytes")
+    if _HTTP_413.search(text):
+        advice = "send less at once, or raise its limit, such as client_max_body_size of nginx"
+        return Failure("BATCH_TOO_LARGE", f"a proxy at {address} refused the request with HTTP status 413: {advice}")
     if code == "UNIMPLEMENTED":
         return Failure("UNSUPPORTED", f"{address} does not serve this call: check its port and version [{text}]")
     if code == "DEADLINE_EXCEEDED":

@@ -11,15 +11,16 @@ overtake records. The next batch grows meanwhile.
 """
 
 import asyncio
+import random
 import uuid
 from collections import deque
 from concurrent.futures import Future
 from time import monotonic
 
 from ._cluster import Cluster
-from ._errors import OutcomeUnknownError, UnavailableError, WeirlogError
-from ._partitions import send_append
-from ._proto import common_pb2, producer_pb2
+from ._errors import ClosedError, OutcomeUnknownError, UnavailableError, WeirlogError
+from ._partitions import Append
+from ._proto import producer_pb2
 from ._records import Written
 
 # The results of consecutive runs of a batch's records, each with the length of its run.
@@ -28,9 +29,13 @@ Results = list[tuple[int, Written | WeirlogError]]
 _OF_ONE_RECORD = ("BATCH_TOO_LARGE", "RECORD_TOO_LARGE", "INVALID_RECORD", "INVALID_TIMESTAMP")
 
 
+def unsent() -> ClosedError:
+    return ClosedError("CLOSED", "the producer was closed before a broker had the record")
+
+
 class Batch:
     def __init__(self) -> None:
-        self.records: list[common_pb2.Record] = []
+        self.records: list[bytes] = []
         self.bytes = 0
         self.created = monotonic()
         self.future: Future[Results] = Future()
@@ -49,8 +54,16 @@ class Lane:
         self._leader = leader
         self._name = str(uuid.uuid4())
         self._sequence = 0
+        self._sending: asyncio.Task[object] | None = None
+        self._aborted = False
 
-    async def deliver(self, cluster: Cluster, records: list[common_pb2.Record], deadline: float) -> Results:
+    def abort(self) -> None:
+        """Fails the request in flight and all later ones."""
+        if self._sending and not self._aborted:
+            self._sending.cancel()
+        self._aborted = True
+
+    async def deliver(self, cluster: Cluster, records: list[bytes], deadline: float) -> Results:
         try:
             return [(len(records), await self._append(cluster, records, deadline))]
         except WeirlogError as caught:
@@ -64,22 +77,53 @@ class Lane:
             return await self.deliver(cluster, records, deadline)
         elif error.reason in _OF_ONE_RECORD and (half := len(records) // 2):
             if error.reason == "BATCH_TOO_LARGE":
-                self.batch_bytes = min(self.batch_bytes, sum(record.ByteSize() for record in records) // 2)
+                self.batch_bytes = min(self.batch_bytes, sum(map(len, records)) // 2)
             first = await self.deliver(cluster, records[:half], deadline)
             return first + await self.deliver(cluster, records[half:], deadline)
         return [(len(records), error)]
 
-    async def _append(self, cluster: Cluster, records: list[common_pb2.Record], deadline: float) -> Written:
+    async def _append(self, cluster: Cluster, records: list[bytes], deadline: float) -> Written:
+        if self._aborted:
+            raise unsent()
         if monotonic() >= deadline:
             raise UnavailableError("TIMED_OUT", "the record was not sent within delivery_timeout: check the brokers")
         request = producer_pb2.AppendRequest()
         request.CopyFrom(self.template)
         request.producer.client_id, request.producer.base_sequence = self._name, self._sequence
-        request.records.records.extend(records)
-        written, self._leader = await send_append(cluster, request, deadline, self._leader)
+        append, self._sending = Append(request, records), asyncio.current_task()
+        try:
+            written, self._leader = await append.send(cluster, deadline, self._leader)
+        except asyncio.CancelledError:
+            message = "the records may be stored: the producer was closed before a broker answered"
+            raise (OutcomeUnknownError("CLOSED", message) if append.maybe_stored else unsent()) from None
+        finally:
+            self._sending = None
         self._sequence = (self._sequence + len(records)) % 2**31
         return written
 
     def _rename(self) -> None:
         self._name = str(uuid.uuid4())
         self._sequence = 0
+
+
+class Topic:
+    def __init__(self, topic_id: bytes) -> None:
+        self.id = topic_id
+        self.lanes: list[Lane] = []
+        self.looked_up = monotonic()
+        self.doubted = False
+        self._sticky = random.randrange(1 << 30)
+
+    def choose(self, partition: int | None, hashed: int | None, size: int) -> Lane | None:
+        """Records without a key fill one batch, and then go to a following partition with the shortest backlog."""
+        count = len(self.lanes)
+        if partition is not None:
+            return self.lanes[partition] if 0 <= partition < count else None
+        if hashed is not None:
+            return self.lanes[hashed % count]
+        lane = self.lanes[self._sticky % count]
+        if lane.open and lane.open.bytes + size <= lane.batch_bytes:
+            return lane
+        following = range(self._sticky + 1, self._sticky + 1 + min(count, 8))
+        self._sticky = min(following, key=lambda index: len(self.lanes[index % count].batches))
+        return self.lanes[self._sticky % count]

@@ -1,5 +1,6 @@
 """Logins by token, and by password with SCRAM-SHA-256 (RFC 5802, RFC 7677)."""
 
+import asyncio
 import hashlib
 import hmac
 import re
@@ -8,8 +9,10 @@ from base64 import b64decode, b64encode
 from collections.abc import Callable
 
 from ._connection import Connection
+from ._errors import TOKEN_FUNCTION_FAILED, AccessError
 from ._failure import Failure
 from ._proto import access_pb2
+from ._token import Token, TokenFunction
 
 # With fewer iterations, a false broker could guess the password from the proof.
 _ITERATIONS = range(4_096, 1_000_001)
@@ -47,30 +50,51 @@ class Login:
     def __init__(self, token: str | Callable[[], str] | None, user: str | None, password: str | None) -> None:
         if (user is None) != (password is None) or (token is not None and user is not None):
             raise ValueError("give either `token`, or `user` and `password`")
-        self._token, self._user, self._password = token, user, password
+        if not (token is None or isinstance(token, str) or callable(token)):
+            raise TypeError(f"token must be text or a function, not {type(token).__name__}")
+        self._token = TokenFunction(token) if callable(token) else token
+        self._user, self._password = user, password
 
-    async def apply(self, connection: Connection, timeout: float) -> None:
+    async def apply(self, connection: Connection, timeout: float) -> Token | None:
+        """Returns the connection's token, unless a password has just earned it."""
         if self._token is not None:
-            connection.token = _token_text(self._token)
-        elif self._user is not None and self._password is not None:
-            async with connection.login_lock:
-                if not connection.token:
-                    scram = Scram(self._user, self._password, secrets.token_hex(24))
-                    connection.token = await _log_in(connection, scram, timeout)
+            token = (
+                await self._token.get(timeout) if isinstance(self._token, TokenFunction) else Token(self._token.strip())
+            )
+            if not (isinstance(token.text, str) and token.text.isascii() and token.text.isprintable()):
+                raise Failure("NOT_LOGGED_IN", "`token` must be one line of ASCII text")
+            connection.token = token.text
+            return token
+        if connection.token:
+            return Token(connection.token)
+        if self._user is not None and self._password is not None:
+            try:
+                async with asyncio.timeout(timeout), connection.login_lock:
+                    if not connection.token:
+                        scram = Scram(self._user, self._password, secrets.token_hex(24))
+                        connection.token = await _log_in(connection, scram, timeout)
+            except TimeoutError:
+                raise Failure(
+                    "DEADLINE_EXCEEDED", f"{connection.route} did not answer in time: check the broker"
+                ) from None
+        return None
 
-    def renews(self, failure: Failure) -> bool:
-        """Returns whether a new login may help a call that had a token."""
-        return self._user is not None and failure.reason in ("LOGIN_REFUSED", "LOGIN_EXPIRED")
+    def on_failure(self, connection: Connection, token: Token, failure: Failure, started: float) -> None:
+        """Drops a refused token, and makes the failure transient if another token may help the call."""
+        if self._user is not None and failure.reason in ("LOGIN_REFUSED", "LOGIN_EXPIRED"):
+            failure.retry_delay = 0
+            if connection.token == token.text:
+                connection.token = None
+        elif isinstance(self._token, TokenFunction) and isinstance(failure.error(), AccessError):
+            self._token.refused(token)
+            if not token.text:  # A file is empty while it is rewritten.
+                failure.metadata |= TOKEN_FUNCTION_FAILED
+            if token.asked_at < started or not token.text:
+                failure.retry_delay = 0
 
-
-def _token_text(token: str | Callable[[], str]) -> str:
-    try:
-        text = (token() if callable(token) else token).strip()
-    except Exception as cause:
-        raise Failure("NOT_LOGGED_IN", f"the function given as `token` failed: {cause!r}") from cause
-    if not (text.isascii() and text.isprintable()):
-        raise Failure("NOT_LOGGED_IN", "`token` must be one line of ASCII text")
-    return text
+    def close(self) -> None:
+        if isinstance(self._token, TokenFunction):
+            self._token.close()
 
 
 async def _log_in(connection: Connection, scram: Scram, timeout: float) -> str:

@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from ._cluster import Cluster
+from ._cluster import Cluster, Writes
 from ._connection import Connection
-from ._failure import of_problem
+from ._failure import Failure, of_problem
 from ._proto import common_pb2, consumer_pb2, producer_pb2
 from ._records import (
     Data,
@@ -19,6 +19,8 @@ from ._records import (
     isolation,
     start_position,
 )
+from ._serialize import append_request, entry_of
+from ._tracing import send_spans
 
 
 class Fetched(NamedTuple):
@@ -26,27 +28,42 @@ class Fetched(NamedTuple):
     next_offset: int
 
 
-async def send_append(
-    cluster: Cluster, request: producer_pb2.AppendRequest, deadline: float | None = None, leader: str = ""
-) -> tuple[Written, str]:
-    """Returns where the records are, and the leader's address."""
+class Append:
+    """One request and its retries. `head` has all fields but the records."""
 
-    async def attempt(to: Connection, timeout: float) -> tuple[Written, str]:
-        gzip = request.compression == common_pb2.COMPRESSION_GZIP
-        (result,) = (
-            await to.call("ProducerService/Append", request, producer_pb2.AppendResponse, timeout, gzip)
-        ).results
+    def __init__(self, head: producer_pb2.AppendRequest, entries: list[bytes]) -> None:
+        self._head = head
+        self._request = append_request(head, entries)
+        self._count = len(entries)
+        # A caller that cancels `send` learns the outcome here.
+        self.maybe_stored = False
+
+    async def send(self, cluster: Cluster, deadline: float | None = None, leader: str = "") -> tuple[Written, str]:
+        """Returns where the records are, and the leader's address."""
+        writes: Writes = "repeatable" if self._head.HasField("producer") else "once"
+        return await cluster.retry(self._attempt, deadline=deadline, prefer=leader, writes=writes)
+
+    async def _attempt(self, to: Connection, timeout: float) -> tuple[Written, str]:
+        before, self.maybe_stored = self.maybe_stored, True
+        try:
+            return await self._call(to, timeout)
+        except Failure as failure:
+            self.maybe_stored = before or failure.uncertain
+            raise
+
+    async def _call(self, to: Connection, timeout: float) -> tuple[Written, str]:
+        gzip = self._head.compression == common_pb2.COMPRESSION_GZIP
+        answer = await to.call("ProducerService/Append", self._request, producer_pb2.AppendResponse, timeout, gzip)
+        (result,) = answer.results
         if not result.HasField("appended"):
             failure = of_problem(result.failure.problem)
             failure.uncertain = result.failure.outcome != common_pb2.APPEND_OUTCOME_NOT_APPENDED
             raise failure
         done = result.appended
         offset = done.base_offset if done.HasField("base_offset") else None
-        count = len(request.records.records)
-        return Written(request.topic, request.partition, offset, count, done.repeated), result.leader.address
-
-    numbered = request.HasField("producer")
-    return await cluster.retry(attempt, deadline=deadline, prefer=leader, writes="repeatable" if numbered else "once")
+        return Written(
+            self._head.topic, self._head.partition, offset, self._count, done.repeated
+        ), result.leader.address
 
 
 async def append(
@@ -64,10 +81,13 @@ async def append(
     the call is not repeated after a lost answer, and raises OutcomeUnknownError.
     """
     request = producer_pb2.AppendRequest(topic=topic, partition=partition, expected_base_offset=expected_offset)
-    request.records.records.extend(encode_all(records))
+    encoded = encode_all(records)
     if sequence:
         request.producer.client_id, request.producer.base_sequence = sequence
-    written, _ = await send_append(cluster, request)
+    # A broker refuses a repeated sequence whose headers differ, so such records carry no trace context.
+    with send_spans(cluster.tracing, {topic: [] if sequence else encoded}):
+        written, _ = await Append(request, list(map(entry_of, encoded))).send(cluster)
+    cluster.counters.records_sent += written.count
     return written
 
 
@@ -84,6 +104,7 @@ async def fetch(
         ).partitions
         if read.HasField("problem"):
             raise of_problem(read.problem)
+        cluster.counters.records_received += len(read.records.records)
         return Fetched([decode(topic, partition, record) for record in read.records.records], read.next_offset)
 
     return await cluster.retry(attempt)

@@ -1,91 +1,32 @@
-"""Collects records into batches. Callers add them under a lock, and the client's thread sends them."""
+"""Collects records into batches. Callers add them under a lock, and the client's thread sends them.
+
+A record whose topic is not looked up within `max_block` is parked. Later records of that topic are parked behind it.
+"""
 
 import asyncio
-import random
+import operator
 import threading
-from collections.abc import Callable, Generator
+from collections import deque
 from concurrent.futures import Future
 from time import monotonic
-from typing import Any, get_args
+from typing import get_args
 
+from ._closing import CloseLimit
 from ._cluster import METADATA_MAX_AGE
+from ._delivery import Delivery, Parked, Unreported
 from ._errors import BufferFullError, NotFoundError, RecordTooLargeError, WeirlogError, closed
-from ._lane import Batch, Lane, Results
-from ._proto import common_pb2, producer_pb2
-from ._records import Compression, Written, key_hash
-from ._runtime import check_fork, check_positive, log, wait_for
+from ._lane import Batch, Lane, Results, Topic, unsent
+from ._lookups import Lookups
+from ._proto import cluster_pb2, producer_pb2
+from ._records import Compression, key_hash
+from ._runtime import Runtime, check_fork, check_positive, log, wait_for
 from ._session import Session
 
 # The memory of a buffered record beyond its bytes, roughly.
 _RECORD_OVERHEAD = 200
-_UNREPORTED_MAX = 1_000
+# Records that are parked within this time share one deadline.
+_PARKED_SECONDS = 0.1
 _IDLE_TOPIC_SECONDS = 5 * METADATA_MAX_AGE
-
-
-class Delivery:
-    """The future result of one record. Call `result()`, or await it."""
-
-    __slots__ = ("_future", "_index", "_producer")
-
-    def __init__(self, producer: "ProducerCore", future: Future[Results], index: int) -> None:
-        self._producer = producer
-        self._future = future
-        self._index = index
-
-    def done(self) -> bool:
-        return self._future.done()
-
-    def result(self, timeout: float | None = None) -> Written:
-        """Returns where the record is stored, or raises its error. After a TimeoutError the delivery continues."""
-        index = self._index
-        for count, result in self._producer.runtime.wait(self._future, timeout):
-            if index >= count:
-                index -= count
-            elif isinstance(result, WeirlogError):
-                self._producer.reported(result)
-                raise type(result)(*result.args)
-            else:
-                offset = None if result.offset is None else result.offset + index
-                return Written(result.topic, result.partition, offset, 1, result.repeated)
-        raise AssertionError("a batch has a result for each record")
-
-    def add_done_callback(self, callback: Callable[["Delivery"], object]) -> None:
-        """The callback runs on the client's thread, or at once if the delivery is done. It must not block."""
-
-        def call(_: object) -> None:
-            try:
-                callback(self)
-            except BaseException:
-                if not self._producer.runtime.is_current:
-                    raise
-                log.exception("the callback of a delivery failed")  # A SystemExit would end the client's thread.
-
-        self._future.add_done_callback(call)
-
-    def __await__(self) -> Generator[Any, None, Written]:
-        check_fork()
-        if not self.done():
-            yield from asyncio.wrap_future(self._future).__await__()
-        return self.result()
-
-
-class _Topic:
-    def __init__(self, topic_id: bytes) -> None:
-        self.id = topic_id
-        self.lanes: list[Lane] = []
-        self.looked_up = monotonic()
-        self.doubted = False
-        self._sticky = random.randrange(1 << 30)
-
-    def any_lane(self, size: int) -> Lane:
-        """Stays with a partition while its batch has room. Then takes the next one with the shortest backlog."""
-        count = len(self.lanes)
-        lane = self.lanes[self._sticky % count]
-        if lane.open and lane.open.bytes + size <= lane.batch_bytes:
-            return lane
-        following = range(self._sticky + 1, self._sticky + 1 + min(count, 8))
-        self._sticky = min(following, key=lambda index: len(self.lanes[index % count].batches))
-        return self.lanes[self._sticky % count]
 
 
 class ProducerCore:
@@ -111,79 +52,172 @@ class ProducerCore:
         self._linger, self._max_block, self._delivery_timeout = linger, max_block, delivery_timeout
         self._batch_bytes, self._buffer_bytes = batch_bytes, buffer_bytes
         self._room = asyncio.Event()
+        self._lookups = Lookups(session.cluster, self._on_found)
+        self._unreported = Unreported(session.runtime)
+        self._closing: asyncio.Task[None] | None = None
+        self._progress_at = 0.0
+        self._gave_up = False
         # The lock guards the fields below, and the batches of all lanes.
         self._lock = threading.Lock()
-        self._topics: dict[str, _Topic] = {}
+        self._topics: dict[str, Topic] = {}
         self._busy: set[Lane] = set()
-        self._used_bytes = 0
-        self._unreported: dict[WeirlogError, None] = {}
+        self.buffered_bytes = 0
+        self._parked: dict[str, deque[Parked]] = {}
         self._closed = False
         session.add(session.writers, self)
 
-    def offer(self, name: str, partition: int | None, record: common_pb2.Record) -> Delivery | None:
-        """Adds the record, or returns None if the caller has to `prepare` first."""
-        check_fork()
-        size = record.ByteSize() + _RECORD_OVERHEAD
+    def offer(
+        self, name: str, partition: int | None, key: bytes | None, entry: bytes, park: bool = False
+    ) -> Delivery | None:
+        """Adds a serialized record, or returns None if the caller has to `prepare` first."""
+        if Runtime.forked:
+            check_fork()
+        size = len(entry) + _RECORD_OVERHEAD
         if size > self._buffer_bytes:
             raise RecordTooLargeError("RECORD_TOO_LARGE", f"the record needs {size} bytes: raise buffer_bytes")
-        hashed = key_hash(record.key) if partition is None and record.HasField("key") else None
+        hashed = key_hash(key) if key is not None and partition is None else None
         with self._lock:
             if self._closed:
                 raise closed("producer")
-            topic = self._known(name, partition)
             # The last record may exceed the buffer, or small records could starve a large one.
-            if not topic or self._used_bytes >= self._buffer_bytes:
+            if self.buffered_bytes >= self._buffer_bytes:
                 return None
-            if hashed is not None:
-                partition = hashed % len(topic.lanes)
-            lane = topic.any_lane(size) if partition is None else topic.lanes[partition]
-            batch = lane.open
-            if not batch or batch.bytes + size > lane.batch_bytes:
-                batch = self._open_batch(topic, lane)
+            topic = self._topics.get(name)
+            batch: Batch
+            if (
+                topic
+                and not topic.doubted
+                and name not in self._parked
+                and (lane := topic.choose(partition, hashed, size))
+            ):
+                batch = (
+                    lane.open
+                    if lane.open and lane.open.bytes + size <= lane.batch_bytes
+                    else self._open_batch(topic, lane)
+                )
+                delivery = Delivery(self._unreported, batch.future, len(batch.records))
+            elif park or name in self._parked:
+                batch = parked = self._open_parked(name)
+                delivery = Delivery(self._unreported, batch.future, len(batch.records))
+                parked.targets[len(batch.records)] = (partition and operator.index(partition), hashed, delivery)
+            else:
+                return None
             batch.bytes += size
-            self._used_bytes += size
-            batch.records.append(record)
-            return Delivery(self, batch.future, len(batch.records) - 1)
+            self.buffered_bytes += size
+            batch.records.append(entry)
+            return delivery
 
-    async def prepare(self, name: str, partition: int | None, started: float) -> None:
-        """Looks the topic up, and waits for room."""
-        if not self._known(name, partition):
-            count = await self._look_up(name, max(started + self._session.cluster.timeout, monotonic() + 0.1))
-            if partition is not None and not 0 <= partition < count:
-                raise NotFoundError("UNKNOWN_PARTITION", f"{name} has the partitions 0 to {count - 1}, not {partition}")
-        while self._used_bytes >= self._buffer_bytes and not self._closed:
+    async def prepare(self, name: str, partition: int | None, started: float) -> bool:
+        """Waits for the topic and for room, until `max_block` after `started`. Returns whether to park the record."""
+        topic = self._topics.get(name)
+        known = name in self._parked or (topic and not topic.doubted and 0 <= (partition or 0) < len(topic.lanes))
+        park = not known and not await self._await_topic(name, partition, started)
+        while self.buffered_bytes >= self._buffer_bytes and not self._closed:
             self._room.clear()
-            self._hurry()
+            self.hurry()
             if not await wait_for(self._room, started + self._max_block - monotonic()):
                 advice = "check the brokers, send more slowly, or raise buffer_bytes or max_block"
                 raise BufferFullError("OVERLOADED", f"the producer's buffer is full: {advice}")
+        return park
 
     async def flush(self) -> None:
-        for future in self._hurry():
+        if parked := [waiting[-1].future for waiting in list(self._parked.values())]:
+            for future in self.hurry() + parked:
+                await asyncio.wrap_future(future)
+        for future in self.hurry():
             await asyncio.wrap_future(future)
-        with self._lock:
-            failed, self._unreported = self._unreported, {}
-        if failed:
-            raise max(failed, key=lambda error: error.outcome == "UNKNOWN")
+        self._unreported.raise_worst()
 
-    async def close(self) -> None:
+    async def close(self, limit: CloseLimit) -> None:
         with self._lock:
             self._closed = True
         self._room.set()
+        if not self._closing or self._closing.done():
+            self._closing, self._progress_at = asyncio.create_task(self.flush()), monotonic()
+        closing = self._closing
+        while not closing.done() and (left := limit.left(self._delivery_timeout, monotonic() - self._progress_at)):
+            await asyncio.wait([closing], timeout=left)
+        self._give_up()
         try:
-            await self.flush()
+            await closing
         finally:
             self._session.writers.discard(self)
 
-    def reported(self, error: WeirlogError) -> None:
-        with self._lock:
-            self._unreported.pop(error, None)
+    def _give_up(self) -> None:
+        queues = [*self._parked.values(), *(lane.batches for lane in self._busy)]
+        if not self._gave_up and (count := sum(len(batch.records) for queue in queues for batch in queue)):
+            log.warning("the producer closes with %d records that no broker has acknowledged", count)
+        self._gave_up = True
+        self._lookups.close()
+        self.hurry()
+        for lane in self._busy:
+            lane.abort()
 
-    def _known(self, name: str, partition: int | None) -> _Topic | None:
-        topic = self._topics.get(name)
-        return topic if topic and not topic.doubted and 0 <= (partition or 0) < len(topic.lanes) else None
+    async def _await_topic(self, name: str, partition: int | None, started: float) -> bool:
+        timeout = self._session.cluster.timeout
+        try:
+            async with asyncio.timeout(started + self._max_block - monotonic() if self._max_block < timeout else None):
+                count = await self._lookups.find(name, started, started + timeout)
+        except TimeoutError:
+            return False
+        if partition is not None and not 0 <= partition < count:
+            raise NotFoundError("UNKNOWN_PARTITION", f"{name} has the partitions 0 to {count - 1}, not {partition}")
+        return True
 
-    def _hurry(self) -> list[Future[Results]]:
+    def _open_parked(self, name: str) -> Parked:
+        if not (waiting := self._parked.get(name)):
+            waiting = deque([Parked()])
+            self.runtime.submit(self._unpark(name, waiting))
+            self._parked[name] = waiting
+        elif monotonic() - waiting[-1].created > _PARKED_SECONDS:
+            waiting.append(Parked())
+        return waiting[-1]
+
+    async def _unpark(self, name: str, waiting: deque[Parked]) -> None:
+        while waiting:
+            topic, since = None, waiting[0].created
+            try:
+                count = await self._lookups.find(name, since, since + self._delivery_timeout)
+                topic = self._topics[name]
+                error: WeirlogError = NotFoundError("UNKNOWN_PARTITION", f"{name} has only {count} partitions")
+            except WeirlogError as caught:
+                error = unsent() if self._gave_up else caught
+            except Exception as cause:
+                error = WeirlogError("INTERNAL", f"the lookup of {name!r} failed with {cause!r}")
+            with self._lock:
+                ended = [waiting.popleft() for _ in range(len(waiting) if topic else 1)]
+                failed = sum(self._place(parked, topic) for parked in ended)
+                if not waiting and self._parked.get(name) is waiting:
+                    del self._parked[name]
+            if failed:
+                self._note_failure(name, failed, error)
+            if self._closed:
+                self.hurry()
+            self._room.set()
+            for parked in ended:
+                parked.future.set_result([(len(parked.records), error)])
+
+    def _place(self, parked: Parked, topic: Topic | None) -> int:
+        """Moves records to their lanes. Returns the number of those that have none, and fail with `parked`."""
+        failed = 0
+        for index, entry in enumerate(parked.records):
+            (partition, hashed, delivery), size = parked.targets[index], len(entry) + _RECORD_OVERHEAD
+            if topic and (lane := topic.choose(partition, hashed, size)):
+                batch = (
+                    lane.open
+                    if lane.open and lane.open.bytes + size <= lane.batch_bytes
+                    else self._open_batch(topic, lane)
+                )
+                batch.created = min(batch.created, parked.created)
+                delivery._move(batch.future, len(batch.records))
+                batch.bytes += size
+                batch.records.append(entry)
+            else:
+                self.buffered_bytes -= size
+                failed += 1
+        return failed
+
+    def hurry(self) -> list[Future[Results]]:
         """Ends the lingering of all batches, and returns the last future of each lane."""
         with self._lock:
             for lane in self._busy:
@@ -191,7 +225,7 @@ class ProducerCore:
                 lane.hurry.set()
             return [lane.batches[-1].future for lane in self._busy if lane.batches]
 
-    def _open_batch(self, topic: _Topic, lane: Lane) -> Batch:
+    def _open_batch(self, topic: Topic, lane: Lane) -> Batch:
         if lane in self._busy:
             self.runtime.soon(lane.hurry.set)
         else:
@@ -202,10 +236,12 @@ class ProducerCore:
         lane.open = batch
         if batch.created - topic.looked_up > METADATA_MAX_AGE:
             topic.looked_up = batch.created
-            self.runtime.submit(self._look_up(lane.template.topic))  # If it fails, the known partitions still serve.
+            # If the lookup fails, the known partitions still serve.
+            deadline = batch.created + self._session.cluster.timeout
+            self.runtime.submit(self._lookups.find(lane.template.topic, batch.created, deadline))
         return batch
 
-    async def _drain(self, topic: _Topic, lane: Lane) -> None:
+    async def _drain(self, topic: Topic, lane: Lane) -> None:
         if lane.draining:
             return  # A KeyboardInterrupt in `_open_batch` can start a second task.
         lane.draining = True
@@ -219,11 +255,14 @@ class ProducerCore:
             results = await lane.deliver(self._session.cluster, batch.records, batch.created + self._delivery_timeout)
             for count, result in results:
                 if isinstance(result, WeirlogError):
-                    log.warning("%d records for %s failed: %s", count, lane.template.topic, result)
-                    self._note_failure(topic, result)
+                    topic.doubted |= result.reason in ("UNKNOWN_TOPIC", "TOPIC_ID_MISMATCH")
+                    self._note_failure(lane.template.topic, count, result)
+                else:
+                    self._session.cluster.counters.records_sent += count
+                    self._progress_at = monotonic()
             with self._lock:
                 lane.batches.popleft()
-                self._used_bytes -= batch.bytes
+                self.buffered_bytes -= batch.bytes
             self._room.set()
             batch.future.set_result(results)
         lane.draining = False
@@ -235,14 +274,13 @@ class ProducerCore:
             self._busy.discard(lane)
             return None
 
-    def _note_failure(self, topic: _Topic, error: WeirlogError) -> None:
-        with self._lock:
-            topic.doubted |= error.reason in ("UNKNOWN_TOPIC", "TOPIC_ID_MISMATCH")
-            if len(self._unreported) < _UNREPORTED_MAX:
-                self._unreported[error] = None
+    def _note_failure(self, name: str, count: int, error: WeirlogError) -> None:
+        if not self._gave_up:
+            log.warning("%d records for %s failed: %s", count, name, error)
+        self._session.cluster.counters.failures += count
+        self._unreported.add(error)
 
-    async def _look_up(self, name: str, deadline: float | None = None) -> int:
-        found = await self._session.cluster.leaders(name, deadline)
+    def _on_found(self, name: str, found: cluster_pb2.TopicLeaders) -> None:
         with self._lock:
             now = monotonic()
             for known, idle in list(self._topics.items()):
@@ -250,11 +288,10 @@ class ProducerCore:
                     del self._topics[known]
             topic = self._topics.get(name)
             if not topic or topic.id != found.topic_id:
-                topic = self._topics[name] = _Topic(found.topic_id)
+                topic = self._topics[name] = Topic(found.topic_id)
             topic.looked_up, topic.doubted = now, False
             for added in found.partitions[len(topic.lanes) :]:
                 template = producer_pb2.AppendRequest(
                     topic=name, topic_id=topic.id, partition=added.partition, compression=self._compression
                 )
                 topic.lanes.append(Lane(template, added.leader.address, self._batch_bytes))
-            return len(topic.lanes)

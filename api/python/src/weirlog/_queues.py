@@ -12,6 +12,7 @@ from ._proto import cluster_pb2
 from ._proto import queue_pb2 as pb
 from ._records import Data, NewRecord, Record, decode, duration, encode_all
 from ._runtime import log
+from ._tracing import send_spans
 
 JobOutcome = Literal["done", "retry", "bury", "extend", "release"]
 
@@ -99,7 +100,9 @@ async def put(cluster: Cluster, topic: str, *records: NewRecord | Data, delay: f
     request = pb.PutRequest(
         topic=topic, records=encode_all(records), delay=duration(delay or None), request_id=new_request_id()
     )
-    await cluster.call("QueueService/Put", request, pb.PutResponse, writes="repeatable")
+    with send_spans(cluster.tracing, {topic: request.records}):
+        await cluster.call("QueueService/Put", request, pb.PutResponse, writes="repeatable")
+    cluster.counters.records_sent += len(records)
 
 
 async def take(
@@ -111,6 +114,7 @@ async def take(
     taken = await cluster.retry(
         lambda to, timeout: to.call("QueueService/Take", request, pb.TakeResponse, timeout + wait)
     )
+    cluster.counters.records_received += len(taken.jobs)
     lease = taken.lease.ToMilliseconds() / 1000
     return [
         (SuspectJob if job.suspect else Job)(

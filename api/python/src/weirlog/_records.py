@@ -65,7 +65,7 @@ class Written:
     repeated: bool = False
 
 
-def _to_bytes(data: Data) -> bytes | None:
+def to_bytes(data: Data) -> bytes | None:
     if data is None or isinstance(data, bytes):
         return data
     if isinstance(data, str):
@@ -81,10 +81,10 @@ def _millis(time: datetime) -> int:
 
 
 def encode(value: Data, key: Data = None, headers: Headers = (), time: datetime | None = None) -> common_pb2.Record:
-    record = common_pb2.Record(key=_to_bytes(key), value=_to_bytes(value))
+    record = common_pb2.Record(key=to_bytes(key), value=to_bytes(value))
     if headers:
         for name, data in headers.items() if isinstance(headers, Mapping) else headers:
-            record.headers.add(key=name, value=_to_bytes(data))
+            record.headers.add(key=name, value=to_bytes(data))
     if time is not None:
         record.timestamp.FromMilliseconds(_millis(time))
     return record

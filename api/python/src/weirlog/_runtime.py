@@ -7,7 +7,8 @@ import os
 import threading
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
-from typing import Any, TypeVar
+from time import monotonic
+from typing import Any, ClassVar, TypeVar
 
 from ._errors import ForkedError, closed
 
@@ -16,16 +17,18 @@ Work = Coroutine[Any, Any, T]
 
 log = logging.getLogger("weirlog")
 
+_JOIN_SECONDS = 5.0
 _WAIT_IN_CALLBACK = "a callback runs on the client's thread and must not wait for the client"
 
 
 class Runtime:
-    """Starts with its first work, so a process may fork after it has only created a client."""
+    """Lives from its first work until its threads have ended. A process may fork while no runtime lives."""
 
     forked = False
-    _any_started = False
+    _live: ClassVar[set["Runtime"]] = set()
 
-    def __init__(self) -> None:
+    def __init__(self, join_others: Callable[[float], None]) -> None:
+        self._join_others = join_others
         self._lock = threading.RLock()
         self._loop: asyncio.AbstractEventLoop | None = None
         self._thread: threading.Thread | None = None
@@ -88,27 +91,52 @@ class Runtime:
                 self.soon(self._loop.stop)
             self._stopped = True
 
+    @property
+    def ending(self) -> bool:
+        return self._stopped and not self.forked and self._thread is not None and self._thread.is_alive()
+
+    def join(self) -> None:
+        if self._thread and self.ending and not self.is_current:
+            self._thread.join(_JOIN_SECONDS)
+
+    async def join_async(self) -> None:
+        """Polls, because an executor's thread would outlive the client."""
+        end = monotonic() + _JOIN_SECONDS
+        while self.ending and monotonic() < end:
+            await asyncio.sleep(0.001)
+
     def _start(self) -> asyncio.AbstractEventLoop:
-        Runtime._any_started = True
         loop = asyncio.new_event_loop()
-        self._thread = threading.Thread(target=_serve, args=(loop,), name="weirlog", daemon=True)
+        self._thread = threading.Thread(target=self._serve, args=(loop,), name="weirlog", daemon=True)
         self._thread.start()
+        Runtime._live.add(self)
         self._loop = loop
         return loop
 
+    def _serve(self, loop: asyncio.AbstractEventLoop) -> None:
+        loop.run_forever()
+        loop.run_until_complete(_finish_tasks())
+        loop.close()
+        self._join_others(_JOIN_SECONDS)
+        Runtime._live.discard(self)
+
     @classmethod
     def _after_fork(cls) -> None:
-        cls.forked = cls._any_started
+        cls.forked = bool(cls._live)
 
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=Runtime._after_fork)
 
 
-def _serve(loop: asyncio.AbstractEventLoop) -> None:
-    loop.run_forever()
-    loop.run_until_complete(_finish_tasks())
-    loop.close()
+def from_any_thread(action: Callable[[Any], object]) -> Callable[[Any], None]:
+    loop = asyncio.get_running_loop()
+
+    def schedule(argument: Any) -> None:
+        with contextlib.suppress(RuntimeError):  # The client has closed its loop.
+            loop.call_soon_threadsafe(action, argument)
+
+    return schedule
 
 
 async def _finish_tasks() -> None:
@@ -120,8 +148,8 @@ def check_fork() -> None:
     if Runtime.forked:
         raise ForkedError(
             "FORKED",
-            "this process was forked after a client had connected, and gRPC's threads do not survive a fork: "
-            'first use the client after the fork, or start processes with the method "spawn"',
+            "this process was forked while a client was connected, and gRPC's threads do not survive a fork: "
+            'close clients before the fork, first use them after it, or start processes with the method "spawn"',
         )
 
 

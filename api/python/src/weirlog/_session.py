@@ -3,32 +3,45 @@
 import asyncio
 import atexit
 import contextlib
+import sys
 import threading
+from collections.abc import Callable
 from concurrent.futures import Future
+from dataclasses import asdict
 from typing import Protocol
 
+from ._closing import INTERRUPTED, NO_LIMIT, CloseLimit, close_within
 from ._cluster import Cluster
-from ._errors import ClosedError, closed
+from ._errors import ClosedError, WeirlogError, closed
+from ._metrics import Metrics
 from ._runtime import Runtime, T, Work, check_fork
 
 
-class Writer(Protocol):
-    async def close(self) -> None: ...
+class Member(Protocol):
+    async def close(self, limit: CloseLimit) -> None: ...
 
 
-class Reader(Writer, Protocol):
+class Writer(Member, Protocol):
+    buffered_bytes: int
+
+    def hurry(self) -> object: ...
+
+
+class Reader(Member, Protocol):
     def wake(self) -> None: ...
+
+    def lag(self) -> int: ...
 
 
 class Session:
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
-        self.runtime = Runtime()
+        self.runtime = Runtime(cluster.transport.join_threads)
         self.stopping = False
         self.readers: set[Reader] = set()
         self.writers: set[Writer] = set()
         self._lock = threading.Lock()
-        self._closing = asyncio.Lock()
+        self._abandoned: set[Future[None]] = set()
         self._closed = False
         atexit.register(self._at_exit)
 
@@ -38,6 +51,22 @@ class Session:
             if self._closed:
                 raise closed("client")
             members.add(member)
+
+    def metrics(self) -> Metrics:
+        check_fork()
+        return Metrics(
+            buffered_bytes=sum(writer.buffered_bytes for writer in list(self.writers)),
+            lag=sum(reader.lag() for reader in list(self.readers)),
+            **asdict(self.cluster.counters),
+        )
+
+    async def counted(self, call: Callable[[], Work[T]]) -> T:
+        """Runs a call of the program, and counts its failure."""
+        try:
+            return await call()
+        except WeirlogError:
+            self.cluster.counters.failures += 1
+            raise
 
     def stop(self) -> None:
         self.stopping = True
@@ -54,32 +83,33 @@ class Session:
         nothing.set_result(None)
         return nothing
 
-    async def close(self) -> None:
+    def note_abandoned(self, closing: Future[None]) -> None:
+        """Notes that nobody waits for a close any longer, so the program's exit does not wait for it either."""
+        self._abandoned.add(closing)
+        closing.add_done_callback(self._abandoned.discard)
+
+    async def close(self, limit: CloseLimit) -> None:
         """Closes readers first, because the handlers of running jobs may still write."""
-        async with self._closing:
-            self.stop()
-            results = await asyncio.gather(*(one.close() for one in list(self.readers)), return_exceptions=True)
-            with self._lock:
-                self._closed = True
-            rest = [*self.readers, *self.writers]
-            results += await asyncio.gather(*(one.close() for one in rest), return_exceptions=True)
-            self.cluster.close()
-            self.runtime.stop()
-            atexit.unregister(self._at_exit)
+        self.stop()
+        for writer in list(self.writers):
+            writer.hurry()  # The readers may use up the limit.
+        results = await asyncio.gather(*(one.close(limit) for one in list(self.readers)), return_exceptions=True)
+        with self._lock:
+            self._closed = True
+        rest: list[Member] = [*self.readers, *self.writers]
+        results += await asyncio.gather(*(one.close(limit) for one in rest), return_exceptions=True)
+        self.cluster.close()
+        self.runtime.stop()
+        atexit.unregister(self._at_exit)
         for result in results:
             if result is not None:
                 raise result
 
     def _at_exit(self) -> None:
-        if self.runtime.started:
-            self.begin_close(self.close()).result()
-
-
-def close_blocking(session: Session, closing: Work[None]) -> None:
-    if not (future := session.begin_close(closing)).done():
-        session.runtime.wait(future)
-    future.result()
-
-
-async def close_async(session: Session, closing: Work[None]) -> None:
-    await asyncio.shield(asyncio.wrap_future(session.begin_close(closing)))
+        if not self.runtime.started:
+            return
+        if self._abandoned or isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
+            with contextlib.suppress(WeirlogError):  # The log has the number of the records that failed.
+                close_within(self, self.close, INTERRUPTED)
+        else:
+            close_within(self, self.close, NO_LIMIT)

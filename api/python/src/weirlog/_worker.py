@@ -8,7 +8,8 @@ from concurrent.futures import Future
 from queue import SimpleQueue
 from time import monotonic
 
-from ._errors import UnavailableError, WeirlogError
+from ._closing import CloseLimit
+from ._errors import UnavailableError, WeirlogError, is_outage
 from ._queues import Job, settle, take
 from ._runtime import check_positive, log, wait_for
 from ._session import Session
@@ -78,6 +79,7 @@ class Worker:
         self._cluster = session.cluster
         self._queue, self._start, self._concurrency = queue, start, concurrency
         self._running: dict[asyncio.Task[None], float] = {}  # Each task has the time at which its hold ends.
+        self._handlers: set[asyncio.Future[BaseException | None]] = set()
         self._turns = SuspectTurns()
         self._stop = asyncio.Event()
         self._ended = asyncio.Event()
@@ -86,11 +88,19 @@ class Worker:
     def wake(self) -> None:
         self._stop.set()
 
-    async def close(self) -> None:
+    def lag(self) -> int:
+        return 0
+
+    async def close(self, limit: CloseLimit) -> None:
+        """An interruption shortens only the wait for brokers: the running handlers may finish."""
         self.wake()
-        await wait_for(self._ended, self._cluster.timeout)
+        end = min(limit.deadline, monotonic() + self._cluster.timeout)
+        if self._handlers:
+            await asyncio.wait(self._handlers, timeout=max(0, end - monotonic()))
+        await wait_for(self._ended, limit.left(end - monotonic()))
         if abandoned := sum(task.cancel() for task in self._running):
-            message = f"{abandoned} jobs did not end within `timeout`: they run again when their leases end"
+            message = f"{abandoned} jobs did not end before the worker closed: they run again when their leases end"
+            log.warning("%s", message)
             self._failure = UnavailableError("TIMED_OUT", message)
         self._session.readers.discard(self)
 
@@ -133,8 +143,9 @@ class Worker:
                     else:
                         self._launch(job)
                 connected = True
-            except UnavailableError as error:
-                if not connected:
+            except WeirlogError as error:
+                self._cluster.counters.failures += 1
+                if not (connected and is_outage(error)):
                     raise
                 log.warning("the worker of %s keeps trying: %s", self._queue, error)
                 await wait_for(self._stop, 1)
@@ -203,6 +214,7 @@ class Worker:
                     log.error("attempt %d of %s failed", job.attempt, name, exc_info=raised)
                     await settle(self._cluster, job, "retry", reason=repr(raised))
         except WeirlogError as error:
+            self._cluster.counters.failures += 1
             log.warning("%s was not settled and may run again: %s", name, error)
 
     def _begin(self, job: Job) -> Future[BaseException | None] | None:
@@ -217,9 +229,11 @@ class Worker:
     async def _handle(self, job: Job, running: Future[BaseException | None]) -> BaseException | None:
         extending = asyncio.create_task(self._extend(job))
         began = monotonic()
+        self._handlers.add(handler := asyncio.wrap_future(running))
         try:
-            return await asyncio.wrap_future(running)
+            return await handler
         finally:
+            self._handlers.discard(handler)
             extending.cancel()
             self._turns.job_seconds = monotonic() - began
 

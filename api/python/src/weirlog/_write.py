@@ -8,6 +8,7 @@ from ._cluster import Cluster
 from ._proto import transactions_pb2 as pb
 from ._queues import Job
 from ._records import Data, NewRecord, Written, encode_all
+from ._tracing import send_spans
 
 
 async def write(
@@ -37,7 +38,10 @@ async def write(
                 group.offsets.add(topic=topic, topic_id=cursor.topic_id, partition=partition, next_offset=offset)
         if not (request.records or offsets or request.receipts.done):
             return []
-        answer = await cluster.call("TransactionService/Write", request, pb.WriteResponse, writes="repeatable")
+        # A broker refuses a repeated request id whose headers differ, so such records carry no trace context.
+        with send_spans(cluster.tracing, {one.topic: [] if request_id else one.records for one in request.records}):
+            answer = await cluster.call("TransactionService/Write", request, pb.WriteResponse, writes="repeatable")
+        cluster.counters.records_sent += sum(one.record_count for one in answer.records)
     except BaseException:
         if consumer:
             consumer.end_stream()

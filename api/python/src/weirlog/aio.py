@@ -12,13 +12,16 @@ from . import _admin, _partitions, _queue_control, _queues, _write
 from ._aio_consumer import Consumer
 from ._base import BaseClient, ProducerOptions
 from ._base_consumer import ConsumerOptions
+from ._closing import close_async, keep_interruption
 from ._cluster import Cluster
 from ._consumer import ConsumerCore
-from ._producer import Delivery, ProducerCore
+from ._delivery import Delivery, TracedSend
+from ._producer import ProducerCore
 from ._queues import Job
-from ._records import Data, Headers, encode
+from ._records import Data, Headers, encode, to_bytes
 from ._runtime import T, Work
-from ._session import Session, close_async
+from ._serialize import entry
+from ._session import Session
 from ._subscription import Subscription
 from ._worker import Worker
 
@@ -30,15 +33,20 @@ __all__ = ["Client", "Consumer", "Producer"]
 _RECORDS_PER_TURN = 256
 
 
+class _Turns(asyncio.Lock):
+    """The sends to one topic that have to wait take turns, so that none overtakes an earlier one."""
+
+    users = 0
+
+
 class Producer:
     """Batches records and stores each once, in the order of `send` within a partition. Tasks may share it."""
 
     def __init__(self, session: Session, core: ProducerCore) -> None:
         self._session = session
         self._core = core
-        # Calls that have to wait take turns, so that none overtakes an earlier one.
-        self._turn = asyncio.Lock()
-        self._waiting = 0
+        self._tracing = session.cluster.tracing
+        self._turns: dict[str, _Turns] = {}
         self._sent = 0
 
     async def send(
@@ -52,42 +60,54 @@ class Producer:
         timestamp: datetime | None = None,
     ) -> Delivery:
         """Buffers a record; await the Delivery for its result. A cancelled `send` has buffered nothing."""
-        record = encode(value, key, headers, timestamp)
-        self._sent += 1
-        pause = self._sent % _RECORDS_PER_TURN == 0
-        if not (pause or self._waiting) and (delivery := self._core.offer(topic, partition, record)):
-            return delivery
-        started = monotonic()
-        self._waiting += 1
-        try:
-            async with self._turn:
-                if pause:
-                    await asyncio.sleep(0)
-                while not (delivery := self._core.offer(topic, partition, record)):
-                    await self._session.runtime.run_async(self._core.prepare(topic, partition, started))
-                return delivery
-        finally:
-            self._waiting -= 1
+        if key is not None:
+            key = to_bytes(key)
+        if self._tracing:
+            with TracedSend(self._tracing, topic, encode(value, key, headers, timestamp)) as traced:
+                return traced.follow(await self._buffer(topic, partition, key, traced.entry))
+        return await self._buffer(topic, partition, key, entry(value, key, headers, timestamp))
 
     async def flush(self) -> None:
         """Waits for all records sent so far. Raises a failure that no Delivery has raised yet."""
         await self._session.runtime.run_async(self._core.flush())
 
-    async def close(self) -> None:
-        """Refuses further records, and flushes."""
-        await close_async(self._session, self._core.close())
+    async def close(self, timeout: float | None = None) -> None:
+        """Refuses further records, and flushes. Records that are not acknowledged within `timeout` fail."""
+        await close_async(self._session, self._core.close, timeout, detach=True)
 
     async def __aenter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    async def __aexit__(self, *raised: object) -> None:
+        with keep_interruption(*raised):
+            await self.close()
+
+    async def _buffer(self, topic: str, partition: int | None, key: bytes | None, record: bytes) -> Delivery:
+        self._sent += 1
+        pause = self._sent % _RECORDS_PER_TURN == 0
+        if not (pause or topic in self._turns) and (delivery := self._core.offer(topic, partition, key, record)):
+            return delivery
+        prepare, park = functools.partial(self._core.prepare, topic, partition, monotonic()), False
+        turns = self._turns.setdefault(topic, _Turns())
+        turns.users += 1
+        try:
+            async with turns:
+                if pause:
+                    await asyncio.sleep(0)
+                while not (delivery := self._core.offer(topic, partition, key, record, park)):
+                    park = await self._session.runtime.run_async(self._session.counted(prepare))
+                return delivery
+        finally:
+            turns.users -= 1
+            if not turns.users:
+                del self._turns[topic]
 
 
 def _method(call: Callable[Concatenate[Cluster, P], Work[T]]) -> Callable[Concatenate[BaseClient, P], Work[T]]:
     @functools.wraps(call)
     async def method(client: BaseClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return await client._session.runtime.run_async(call(client._session.cluster, *args, **kwargs))
+        session = client._session
+        return await session.runtime.run_async(session.counted(lambda: call(session.cluster, *args, **kwargs)))
 
     return method
 
@@ -138,8 +158,9 @@ class Client(BaseClient):
 
         async def handle(job: Job) -> BaseException | None:
             try:
-                if inspect.isawaitable(running := handler(job)):  # A plain function has done its job already.
-                    await running
+                with self.process_span(job.record, queue):
+                    if inspect.isawaitable(running := handler(job)):  # A plain function has done its job already.
+                        await running
             except (Exception, asyncio.CancelledError) as raised:
                 return raised
             return None
@@ -153,14 +174,18 @@ class Client(BaseClient):
             await asyncio.shield(asyncio.wrap_future(running))
         finally:
             if not running.done():
-                await close_async(self._session, worker.close())
+                await close_async(self._session, worker.close)
 
-    async def close(self) -> None:
-        """Closes the client's workers, consumers and producers, and then its connections."""
-        await close_async(self._session, self._session.close())
+    async def close(self, timeout: float | None = None) -> None:
+        """Closes the client's workers, consumers and producers within `timeout`, and then its connections."""
+        try:
+            await close_async(self._session, self._session.close, timeout)
+        finally:
+            await self._session.runtime.join_async()
 
     async def __aenter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    async def __aexit__(self, *raised: object) -> None:
+        with keep_interruption(*raised):
+            await self.close()

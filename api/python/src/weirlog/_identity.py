@@ -1,0 +1,22 @@
+"""Tells one cluster from another."""
+
+from typing import NamedTuple
+
+
+class Identity(NamedTuple):
+    """`name` is the configured cluster id. `unique` is random, and empty below feature level 4."""
+
+    name: str
+    unique: str
+
+    def __str__(self) -> str:
+        return f"{self.name!r} ({self.unique})" if self.unique else repr(self.name)
+
+    def admits(self, found: "Identity") -> bool:
+        """Returns whether `found` is this cluster, perhaps after an upgrade."""
+        return self.name == found.name and self.unique in ("", found.unique)
+
+    def headers(self) -> list[tuple[str, str]]:
+        """Returns the headers for which a broker of another cluster refuses a call."""
+        both = (("weirlog-cluster-id", self.name), ("weirlog-cluster-identity", self.unique))
+        return [(key, text) for key, text in both if text and text.isascii() and text.isprintable()]
