@@ -66,7 +66,8 @@ abstract class StreamRelay {
     @BeforeEach
     void start(TestInfo test) {
         cluster = SHARED.get();
-        orders = SHARED.name(test.getTestMethod().orElseThrow().getName());
+        orders = SHARED.name(test.getTestMethod().orElseThrow().getName()
+                + test.getDisplayName().hashCode());
         create(orders);
     }
 

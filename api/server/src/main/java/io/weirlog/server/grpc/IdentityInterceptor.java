@@ -6,31 +6,32 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Problems;
-import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Names the cluster's identity in each response, and refuses the calls that name another one. It runs before the
-/// login, because a client of another cluster would otherwise learn only that its credentials are wrong.
+/// Names the cluster's identity in each response, and refuses the calls that name another cluster. It runs before
+/// the login, because a client of another cluster would otherwise learn only that its credentials are wrong.
 ///
 /// @param identity supplies empty text below feature level 4
-public record IdentityInterceptor(Supplier<String> identity) implements ServerInterceptor {
+public record IdentityInterceptor(String clusterId, Supplier<String> identity) implements ServerInterceptor {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> ID_HEADER =
+            Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        var wantedId = headers.get(ID_HEADER);
+        if (wantedId != null && !wantedId.equals(clusterId)) {
+            return refuse(call, "cluster.id");
+        }
         var own = identity.get();
         var wanted = headers.get(HEADER);
         if (wanted != null && !wanted.equals(own)) {
-            var refusal = Problems.toStatus(Problems.problem(
-                    Status.Code.FAILED_PRECONDITION,
-                    ErrorReason.ERROR_REASON_CLUSTER_MISMATCH,
-                    "this cluster has another identity: check the address"));
-            call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
-            return new ServerCall.Listener<>() {};
+            return refuse(call, "identity");
         }
         if (own.isEmpty()) {
             return next.startCall(call, headers);
@@ -44,5 +45,15 @@ public record IdentityInterceptor(Supplier<String> identity) implements ServerIn
                     }
                 },
                 headers);
+    }
+
+    /// The refusal does not name this cluster, because the caller has not logged in.
+    private static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, String difference) {
+        return ServiceBuilder.refuse(
+                call,
+                Problems.problem(
+                        Status.Code.FAILED_PRECONDITION,
+                        ErrorReason.ERROR_REASON_CLUSTER_MISMATCH,
+                        "this cluster has another " + difference + ": check the address"));
     }
 }

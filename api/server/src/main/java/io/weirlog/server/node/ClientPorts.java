@@ -130,7 +130,8 @@ final class ClientPorts implements AutoCloseable {
                 InboundRequestLimiter.admitting(),
                 new ConnectionQuotaInterceptor(limits.users(), chargedElsewhere),
                 access.interceptor(dependencies.executor()),
-                new IdentityInterceptor(() -> offer.topics().image().clusterIdentity()),
+                new IdentityInterceptor(
+                        offer.facts().clusterId(), () -> offer.topics().image().clusterIdentity()),
                 new UserMetricsInterceptor(monitor.users(), chargedElsewhere),
                 new MonitoringInterceptor(monitor, config.limits()),
                 connections);

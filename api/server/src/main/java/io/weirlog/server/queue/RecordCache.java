@@ -2,7 +2,6 @@ package io.weirlog.server.queue;
 
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.ConsumedRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -68,10 +67,9 @@ final class RecordCache {
         return bytesMax / (2L * CHUNKS_PER_PARTITION_MAX * (byPartition.size() + 1));
     }
 
-    /// Keeps a copy: the given records hold on to the memory of their whole batches.
     void add(TopicPartition partition, RecordChunk chunk) {
         long size = OBJECT_BYTES;
-        var copies = new ArrayList<ConsumedRecord>();
+        var kept = new ArrayList<ConsumedRecord>();
         long end = chunk.end();
         for (var record : chunk.records()) {
             long more = record.getSerializedSize() + OBJECT_BYTES * (1L + record.getHeadersCount());
@@ -80,13 +78,13 @@ final class RecordCache {
                 break;
             }
             size += more;
-            copies.add(RecordCodec.copy(record));
+            kept.add(record);
         }
         synchronized (this) {
             var entry = new Entry(
                     nextNumber++,
                     partition,
-                    new RecordChunk(chunk.start(), end, copies, chunk.epoch()),
+                    new RecordChunk(chunk.start(), end, kept, chunk.epoch()),
                     size,
                     nanoTime.getAsLong());
             var entries = byPartition.computeIfAbsent(partition, _ -> new ArrayDeque<>());

@@ -3,10 +3,8 @@ package io.weirlog.server.grpc.consume;
 import io.weirlog.server.network.SlicePayload;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.PartitionReadResult;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeResponse;
-import io.weirlog.v1.ConsumedRecordList;
 import io.weirlog.v1.Credit;
 import io.weirlog.v1.EndOfPartition;
 import io.weirlog.v1.Problem;
@@ -25,7 +23,7 @@ final class BatchSender {
     /// The format in which the client wants its records.
     ///
     /// @param seeksOnDamage whether the client reports damage by a seek; earlier reads need no validation
-    record Form(boolean encoded, int batchBytesMax, boolean seeksOnDamage) {}
+    record Form(boolean encoded, boolean columns, int batchBytesMax, boolean seeksOnDamage) {}
 
     BatchSender(PartitionReader reader, Form form, ConsumeResponses responses) {
         this.reader = reader;
@@ -77,13 +75,10 @@ final class BatchSender {
             sent(cursor, end, count, bytes, reader.epochBefore(cursor.id, end));
             return Optional.empty();
         }
-        try (slice) {
-            var decoded = reader.decode(cursor.id, slice, aborted, cursor.position, room());
-            var problem = send(cursor, decoded, end, highWatermark, OptionalInt.empty());
-            if (problem.isEmpty()) {
-                cursor.lastEpoch = reader.epochBefore(cursor.id, cursor.position);
-            }
-            return problem;
+        try (slice;
+                var sink = sink(slice.length())) {
+            var decoded = reader.decode(cursor.id, slice, aborted, cursor.position, room(), sink);
+            return send(cursor, decoded, sink, highWatermark);
         }
     }
 
@@ -94,41 +89,46 @@ final class BatchSender {
     Optional<Problem> send(Cursor cursor, RemoteReading.Arrival.Batches arrived) {
         var batches = arrived.batches();
         var end = arrived.nextOffset();
-        var epoch = RemoteReading.lastEpoch(batches);
         if (form.encoded()) {
             var count = offsets(cursor, end);
             var batch = encoded(cursor, end, count, arrived.highWatermark(), arrived.aborted());
             responses.send(
                     Framed.of(ConsumeResponse.newBuilder().setBatch(batch).build(), batches.share()));
-            sent(cursor, end, count, batches.length(), epoch);
+            sent(cursor, end, count, batches.length(), RemoteReading.lastEpoch(batches));
             return Optional.empty();
         }
-        var decoded = reader.decode(cursor.id, batches, arrived.aborted(), cursor.position, end, room());
-        return send(cursor, decoded, end, arrived.highWatermark(), epoch);
+        try (var sink = sink(batches.length())) {
+            var source = new BatchDecoder.Source(batches.buffer(), arrived.aborted(), cursor.position, end);
+            return send(cursor, reader.decode(cursor.id, source, room(), sink), sink, arrived.highWatermark());
+        }
     }
 
-    /// @param end one past the last offset of what was decoded
-    /// @param epoch the leader epoch of the last record, if known
     private Optional<Problem> send(
-            Cursor cursor, PartitionReader.Decoded decoded, long end, long highWatermark, OptionalInt epoch) {
+            Cursor cursor, PartitionReader.Decoded decoded, RecordSink sink, long highWatermark) {
         return switch (decoded) {
             case PartitionReader.Decoded.Failed(var problem) -> Optional.of(problem);
-            case PartitionReader.Decoded.Records(var records, var whole) -> {
-                // If all batches were decoded, also skip the trailing offsets that have no records.
-                var next = whole ? end : records.getLast().getOffset() + 1;
-                var list =
-                        ConsumedRecordList.newBuilder().addAllRecords(records).build();
-                var batch = batch(cursor, next, records.size(), highWatermark).setRecords(list);
-                responses.send(ConsumeResponse.newBuilder().setBatch(batch).build());
-                sent(cursor, next, records.size(), list.getSerializedSize(), whole ? epoch : OptionalInt.empty());
+            case PartitionReader.Decoded.Records(BatchDecoder.Progress(int records, long next, var stamped)) -> {
+                // The log's history comes first, because no checksum covers the epoch in a batch.
+                var known = cursor.remote == null ? reader.epochBefore(cursor.id, next) : OptionalInt.empty();
+                var epoch = known.isPresent() ? known : stamped;
+                var batch = batch(cursor, next, records, highWatermark);
+                epoch.ifPresent(batch::setLeaderEpoch);
+                var payload = sink.writeTo(batch);
+                responses.send(
+                        Framed.of(ConsumeResponse.newBuilder().setBatch(batch).build(), payload));
+                sent(cursor, next, records, batch.getCreditBytes(), epoch);
                 yield Optional.empty();
             }
         };
     }
 
-    /// Returns the record and byte limits of the next message.
-    private RecordCodec.Room room() {
-        return new RecordCodec.Room(credits.recordsMax(), batchBytesMax());
+    private RecordSink sink(int storedBytes) {
+        return form.columns() ? new ColumnWriter(storedBytes) : new RecordMessages();
+    }
+
+    /// Returns the limits of the next message.
+    private BatchDecoder.Room room() {
+        return new BatchDecoder.Room(credits.recordsMax(), batchBytesMax(), true);
     }
 
     private static int offsets(Cursor cursor, long next) {
@@ -166,7 +166,8 @@ final class BatchSender {
             responses.send(ConsumeResponse.newBuilder()
                     .setEndOfPartition(EndOfPartition.newBuilder()
                             .setAssignment(cursor.assignment)
-                            .setNextOffset(cursor.position))
+                            .setNextOffset(cursor.position)
+                            .setSeekId(cursor.seekId))
                     .build());
         }
     }

@@ -2,14 +2,11 @@ package io.weirlog.server.grpc.consume;
 
 import io.weirlog.record.DecompressedTooLargeException;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.server.partition.AbortedBatches;
-import io.weirlog.server.partition.RecordCodec;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Decodes batches into plain records for clients.
+/// Bounds the memory for decoding batches.
 ///
 /// A few kilobytes may decompress to a hundred megabytes, while a response holds one megabyte. So only a few large
 /// batches are decoded at once, and only the returned records are kept.
@@ -32,27 +29,28 @@ final class BatchUnpacker {
         this.large = new Semaphore(Math.clamp(parts, 1, 64), true);
     }
 
-    /// Decodes like [RecordCodec#decode]. Returns empty if no memory became available in time.
-    Optional<RecordCodec.Decoded> decode(
-            ByteBuffer batches, AbortedBatches aborted, long firstOffset, long endOffset, RecordCodec.Room room)
+    /// Decodes like [BatchDecoder#decode]. Returns empty if no memory became available in time.
+    Optional<BatchDecoder.Progress> decode(BatchDecoder.Source source, BatchDecoder.Room room, RecordSink sink)
             throws MalformedBatchException {
         var common = Math.min(
                 bytesMax,
                 Math.clamp(
-                        (long) COMMON_RATIO * batches.remaining(), SMALL_BYTES, Math.max(SMALL_BYTES, bytesMax / 4)));
+                        (long) COMMON_RATIO * source.batches().remaining(),
+                        SMALL_BYTES,
+                        Math.max(SMALL_BYTES, bytesMax / 4)));
         try {
-            return Optional.of(RecordCodec.decode(batches, aborted, firstOffset, endOffset, room, common));
+            return Optional.of(BatchDecoder.decode(source, room, sink, common));
         } catch (DecompressedTooLargeException e) {
             if (common == bytesMax) {
                 throw e;
             }
         }
-        return decodeLarge(batches, aborted, firstOffset, endOffset, room);
+        sink.clear();
+        return decodeLarge(source, room, sink);
     }
 
-    private Optional<RecordCodec.Decoded> decodeLarge(
-            ByteBuffer batches, AbortedBatches aborted, long firstOffset, long endOffset, RecordCodec.Room room)
-            throws MalformedBatchException {
+    private Optional<BatchDecoder.Progress> decodeLarge(
+            BatchDecoder.Source source, BatchDecoder.Room room, RecordSink sink) throws MalformedBatchException {
         try {
             if (!large.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
                 return Optional.empty();
@@ -62,9 +60,7 @@ final class BatchUnpacker {
             return Optional.empty();
         }
         try {
-            var decoded = RecordCodec.decode(batches, aborted, firstOffset, endOffset, room, bytesMax);
-            return Optional.of(new RecordCodec.Decoded(
-                    decoded.records().stream().map(RecordCodec::copy).toList(), decoded.whole()));
+            return Optional.of(BatchDecoder.decode(source, room, sink, bytesMax));
         } catch (OutOfMemoryError e) {
             return Optional.empty(); // A small heap may lack room for the batch at the moment.
         } finally {

@@ -53,6 +53,7 @@ final class ConsumeResponses {
         flowControl.sending();
         long bytes = response.payload().length() + (long) response.message().getSerializedSize();
         try {
+            observer.setMessageCompression(response.message().hasBatch());
             observer.onNext(response);
             if (!observer.isReady()) {
                 unread.add(bytes);
@@ -63,6 +64,11 @@ final class ConsumeResponses {
         if (response.message().hasBatch()) {
             quota.sent(bytes);
         }
+    }
+
+    /// Compresses the batches, if the client's gRPC accepts gzip. Must precede the first response.
+    void compress() {
+        observer.setCompression("gzip");
     }
 
     /// Sends the first answer.

@@ -181,6 +181,9 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
             return;
         }
         initial = request;
+        if (request.getGzip()) {
+            responses.compress();
+        }
         RequestOrigin.current().named(request.getClientId());
         var asks = remote.filter(_ -> !Routes.leaderOnly(request.getRouting()));
         if (request.hasGroup() && groups.isPresent()) {
@@ -218,7 +221,7 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         var active = new Delivery(
                 reader,
                 subscriptions,
-                new BatchSender.Form(encoded, maxBytes, request.getSeeksOnDamage()),
+                new BatchSender.Form(encoded, request.getColumns(), maxBytes, request.getSeeksOnDamage()),
                 this,
                 asks,
                 new RemoteSources.Reader(request.getIsolation(), context, sequential));

@@ -8,9 +8,7 @@ import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.server.partition.PreferredReplicas;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.v1.ConsumedRecordList;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
@@ -121,8 +119,9 @@ public final class FetchReader {
         }
         try (slice) {
             if (slice.length() > 0) {
-                var room = new RecordCodec.Room(RECORDS_MAX, maxBytes);
-                put(reader.decode(id, slice, aborted, wanted.getOffset(), room), entry);
+                var room = new BatchDecoder.Room(RECORDS_MAX, maxBytes, false);
+                var records = new RecordMessages();
+                put(reader.decode(id, slice, aborted, wanted.getOffset(), room, records), records, entry);
             }
             return new FetchedEntry(entry.build(), Payload.NONE, readTo, found.download());
         }
@@ -144,8 +143,11 @@ public final class FetchReader {
         try (entry) {
             var aborted = AbortedBatches.of(entry.partition().getAbortedTransactionsList());
             var decoded = entry.partition().toBuilder().clearAbortedTransactions();
-            var room = new RecordCodec.Room(RECORDS_MAX, bytesMax(wanted, bytesMax));
-            put(reader.decode(id.get(), batches, aborted, wanted.getOffset(), decoded.getNextOffset(), room), decoded);
+            var room = new BatchDecoder.Room(RECORDS_MAX, bytesMax(wanted, bytesMax), false);
+            var source =
+                    new BatchDecoder.Source(batches.buffer(), aborted, wanted.getOffset(), decoded.getNextOffset());
+            var records = new RecordMessages();
+            put(reader.decode(id.get(), source, room, records), records, decoded);
             return new FetchedEntry(decoded.build(), Payload.NONE);
         }
     }
@@ -154,14 +156,12 @@ public final class FetchReader {
         return wanted.getMaxBytes() > 0 ? Math.min(wanted.getMaxBytes(), ofAll) : ofAll;
     }
 
-    private static void put(PartitionReader.Decoded decoded, FetchedPartition.Builder entry) {
+    private static void put(PartitionReader.Decoded decoded, RecordMessages records, FetchedPartition.Builder entry) {
         switch (decoded) {
             case PartitionReader.Decoded.Failed(var problem) -> entry.setProblem(problem);
-            case PartitionReader.Decoded.Records(var records, var whole) -> {
-                entry.setRecords(ConsumedRecordList.newBuilder().addAllRecords(records));
-                if (!whole) {
-                    entry.setNextOffset(records.getLast().getOffset() + 1);
-                }
+            case PartitionReader.Decoded.Records(var progress) -> {
+                entry.setRecords(records.list()).setNextOffset(progress.nextOffset());
+                progress.lastEpoch().ifPresent(entry::setLastLeaderEpoch);
             }
         }
     }

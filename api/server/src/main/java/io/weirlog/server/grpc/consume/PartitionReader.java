@@ -17,11 +17,8 @@ import io.weirlog.server.partition.IsolationLevel;
 import io.weirlog.server.partition.PartitionRead;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.server.partition.PartitionReads;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.server.partition.TopicLookup;
-import io.weirlog.v1.ConsumedRecord;
 import io.weirlog.v1.Problem;
-import io.weirlog.wire.ReceivedPayload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -174,53 +171,40 @@ public final class PartitionReader {
         return OptionalInt.empty();
     }
 
-    /// The decoded records, or the problem that prevented decoding.
+    /// How far the records were decoded, or the problem that prevented it.
     sealed interface Decoded {
-        /// @param whole whether the batches were decoded to their end
-        record Records(List<ConsumedRecord> records, boolean whole) implements Decoded {}
+        record Records(BatchDecoder.Progress progress) implements Decoded {}
 
         record Failed(Problem problem) implements Decoded {}
     }
 
-    /// The records of a slice from `firstOffset` on, as far as there is room.
-    Decoded decode(TopicPartition id, LogSlice slice, AbortedBatches aborted, long firstOffset, RecordCodec.Room room) {
-        var bytes = ByteBuffer.allocate(slice.length());
-        try {
-            slice.copyTo(bytes);
-        } catch (IOException e) {
-            return new Decoded.Failed(problems.of(id, reads.refusal(id, e)));
-        }
-        return decode(id, bytes.flip(), aborted, firstOffset, slice.nextOffset().value(), room);
-    }
-
-    /// Decodes batches from another broker. Copies them first, because their buffer is released soon.
-    ///
-    /// @param endOffset the `next_offset` that came with them
+    /// Adds the records of a slice from `firstOffset` on to the sink, as far as there is room.
     Decoded decode(
             TopicPartition id,
-            ReceivedPayload batches,
+            LogSlice slice,
             AbortedBatches aborted,
             long firstOffset,
-            long endOffset,
-            RecordCodec.Room room) {
-        var bytes = ByteBuffer.allocate(batches.length());
-        bytes.put(batches.buffer().duplicate());
-        return decode(id, bytes.flip(), aborted, firstOffset, endOffset, room);
+            BatchDecoder.Room room,
+            RecordSink sink) {
+        var memory = BUFFERS.take(slice.length());
+        try {
+            slice.copyTo(memory.buffer());
+            long endOffset = slice.nextOffset().value();
+            return decode(
+                    id, new BatchDecoder.Source(memory.buffer().flip(), aborted, firstOffset, endOffset), room, sink);
+        } catch (IOException e) {
+            return new Decoded.Failed(problems.of(id, reads.refusal(id, e)));
+        } finally {
+            memory.release().run();
+        }
     }
 
-    private Decoded decode(
-            TopicPartition id,
-            ByteBuffer bytes,
-            AbortedBatches aborted,
-            long firstOffset,
-            long endOffset,
-            RecordCodec.Room room) {
-        // An oversized first batch is returned whole, unless decompression makes it larger still. Most clients limit
-        // the message size.
-        var most = new RecordCodec.Room(room.records(), Math.max(room.bytes(), bytes.remaining()));
+    Decoded decode(TopicPartition id, BatchDecoder.Source source, BatchDecoder.Room room, RecordSink sink) {
+        long firstOffset = source.firstOffset();
+        long endOffset = source.endOffset();
         try {
-            return unpacker.decode(bytes, aborted, firstOffset, endOffset, most)
-                    .<Decoded>map(decoded -> new Decoded.Records(decoded.records(), decoded.whole()))
+            return unpacker.decode(source, room, sink)
+                    .<Decoded>map(Decoded.Records::new)
                     .orElseGet(
                             () -> new Decoded.Failed(ServerProblems.overloaded("memory for records to be unpacked")));
         } catch (MalformedBatchException e) {
@@ -235,7 +219,7 @@ public final class PartitionReader {
                             e));
             // An intact batch that cannot be decoded fails on every replica, so a repair would not help.
             return new Decoded.Failed(
-                    firstDamaged(bytes, firstOffset, endOffset).isPresent()
+                    firstDamaged(source.batches(), firstOffset, endOffset).isPresent()
                             ? problems.damaged(id)
                             : ServerProblems.logCorrupt("a batch at or after offset " + firstOffset
                                     + " cannot be decoded: " + e.getMessage()));

@@ -153,6 +153,12 @@ final class Subscriptions {
                 cursor.position = offset.value();
                 yield Optional.empty();
             }
+            // The first read decides. The lookup knows no epoch, and reports a truncated offset as out of range.
+            case Position.Failed _
+            when cursor.lastEpoch.isPresent() && beginning.start().getOffset() > 0 -> {
+                cursor.position = beginning.start().getOffset();
+                yield Optional.empty();
+            }
             case Position.Failed(var problem) -> {
                 cursor.unresolvedStart = beginning.start();
                 // Report the requested offset, so that the client can relate the problem to its start.

@@ -10,7 +10,6 @@ import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.server.LedPartition;
 import io.weirlog.server.partition.AbortedBatches;
-import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.wire.Payload;
 import io.weirlog.wire.ReceivedPayload;
@@ -44,9 +43,10 @@ class PartitionReaderTest {
         try (var led = new LedPartition(folder, List.of(LedPartition.SELF));
                 var batch = damaged()) {
             var reader = LedReads.reader(led);
-            var room = new RecordCodec.Room(10, 1_000);
+            var room = new BatchDecoder.Room(10, 1_000, false);
+            var source = new BatchDecoder.Source(batch.buffer(), AbortedBatches.NONE, 0, 1);
             for (var i = 0; i < 3 * PartitionReader.FAILURES_LOGGED_PER_MINUTE_MAX; i++) {
-                var decoded = reader.decode(LedPartition.ID, batch, AbortedBatches.NONE, 0, 1, room);
+                var decoded = reader.decode(LedPartition.ID, source, room, new RecordMessages());
                 var failed = assertInstanceOf(PartitionReader.Decoded.Failed.class, decoded);
                 assertEquals(
                         ErrorReason.ERROR_REASON_LOG_CORRUPT, failed.problem().getReason());

@@ -1,0 +1,117 @@
+package io.weirlog.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.weirlog.v1.ConsumeRequest;
+import io.weirlog.v1.ConsumeResponse;
+import io.weirlog.v1.ConsumerServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ExplicitPartitions;
+import io.weirlog.v1.RecordForm;
+import io.weirlog.v1.StartPosition;
+import io.weirlog.wire.Problems;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The broker's work for clients that decode no batches. Broker 1 leads partition 0, and broker 2 forwards.
+class PlainReadersTest extends StreamRelay {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void columnsStateTheirEpochAndExactlyTheCreditThatTheyTook(int node) throws InterruptedException {
+        cluster.node(1).append(orders, 0, "a", "bb", "ccc");
+        var stream = new Consuming(node)
+                .begin(whole().setColumns(true).setCredit(credit(2, 1).getCredit()));
+        var first = stream.batch();
+        assertEquals("abb", first.getBatches().toStringUtf8());
+        assertTrue(first.hasLeaderEpoch());
+        assertEquals(first.getColumns().getSerializedSize() + 3, first.getCreditBytes());
+
+        stream.send(credit(9, first.getCreditBytes() - 1));
+        stream.send(seek(stream.assignment(0), 5, StartPosition.newBuilder().setOffset(1)));
+        stream.send(credit(0, 1));
+        assertEquals("bbccc", stream.batch().getBatches().toStringUtf8());
+        stream.send(credit(0, 1_000));
+        var end = stream.responses.next(response -> response.getEndOfPartition().getNextOffset() == 3);
+        assertEquals(5, end.getEndOfPartition().getSeekId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aReaderThatReturnsBeyondTheEndOfItsEpochLearnsOfTheTruncation(int node) throws InterruptedException {
+        write(0, "v", 3);
+        var fetched = cluster.node(node).fetch(orders, 0, 0);
+        var position = partition(0)
+                .setStart(StartPosition.newBuilder().setOffset(5))
+                .setLastLeaderEpoch(fetched.getLastLeaderEpoch());
+        var stream = new Consuming(node)
+                .begin(whole().setPartitions(ExplicitPartitions.newBuilder().addPartitions(position)));
+        var problem =
+                stream.responses.next(ConsumeResponse::hasProblem).getProblem().getProblem();
+        assertEquals(ErrorReason.ERROR_REASON_TRUNCATED, problem.getReason());
+        assertEquals("3", problem.getMetadataOrThrow("end_offset"));
+        assertTrue(fetched.hasLastLeaderEpoch());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RECORD_FORM_RECORDS", "RECORD_FORM_BATCHES"})
+    void gzipShrinksTheMessages(RecordForm form) throws InterruptedException {
+        var value = "x".repeat(200_000);
+        cluster.node(1).append(orders, 0, value);
+        var wireBytes = new AtomicLong();
+        var counting = CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {
+            @Override
+            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+                return new ClientStreamTracer() {
+                    @Override
+                    public void inboundWireSize(long bytes) {
+                        wireBytes.addAndGet(bytes);
+                    }
+                };
+            }
+        });
+        var responses = new StreamProbe<ConsumeResponse>();
+        var requests = ClientCalls.asyncBidiStreamingCall(
+                cluster.node(1).channel.newCall(ConsumerServiceGrpc.getConsumeMethod(), counting), responses);
+        requests.onNext(ConsumeRequest.newBuilder()
+                .setInitial(whole().setForm(form).setColumns(true).setGzip(true))
+                .build());
+        var batch = responses.next(ConsumeResponse::hasBatch).getBatch();
+        requests.onCompleted();
+        assertTrue(batch.getBatches().toStringUtf8().contains(value));
+        assertTrue(wireBytes.get() > 0 && wireBytes.get() < 5_000, wireBytes::toString);
+    }
+
+    @Test
+    void aCallForAnotherClusterIdIsRefused() {
+        var id = cluster.node(1)
+                .cluster()
+                .describeCluster(DescribeClusterRequest.getDefaultInstance())
+                .getClusterId();
+        assertEquals(id, describe(id));
+        var refused = assertThrows(StatusRuntimeException.class, () -> describe("another"));
+        assertEquals(
+                ErrorReason.ERROR_REASON_CLUSTER_MISMATCH,
+                Problems.fromThrowable(refused).getReason());
+    }
+
+    private String describe(String clusterId) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("weirlog-cluster-id", Metadata.ASCII_STRING_MARSHALLER), clusterId);
+        return cluster.node(1)
+                .cluster()
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .describeCluster(DescribeClusterRequest.getDefaultInstance())
+                .getClusterId();
+    }
+}
