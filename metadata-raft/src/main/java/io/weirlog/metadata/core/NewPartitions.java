@@ -49,10 +49,19 @@ record NewPartitions(
         }
     }
 
+    /// Returns how many of the wanted replicas can be placed.
+    int placeableReplicas(MetadataState state) {
+        return (int) Math.min(
+                replicationFactor, liveBrokers(state) + absentBrokers(state).size());
+    }
+
+    private static long liveBrokers(MetadataState state) {
+        return state.brokers().keySet().stream().filter(state::acceptsReplicas).count();
+    }
+
     private void checkRoom(MetadataState state, CommandProblems problems) {
-        long live =
-                state.brokers().keySet().stream().filter(state::acceptsReplicas).count();
-        if (replicationFactor > live + absentBrokers(state).size()) {
+        if (placeableReplicas(state) < replicationFactor) {
+            long live = liveBrokers(state);
             problems.addPassing(
                     RejectReason.INVALID_REPLICATION_FACTOR,
                     "replication factor %s needs as many live brokers, there %s %s%s",

@@ -13,10 +13,19 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Creates and deletes topics, and adds partitions to them.
-final class TopicRules {
+public final class TopicRules {
     private TopicRules() {}
+
+    /// Returns the highest replication factor up to `wanted` that a new topic with these configs can get; 0 if none.
+    public static int placeableReplicas(MetadataState state, int wanted, Map<String, String> configs) {
+        // A restored topic may inherit this mark, which is not validated with the other configs.
+        var settable = new TreeMap<>(configs);
+        settable.remove(TopicConfigs.ONCE_COMPACTED);
+        return new NewPartitions(0, 1, wanted, List.of(), settable).placeableReplicas(state);
+    }
 
     static Decision create(MetadataState state, CreateTopic command) {
         return create(state, command.topic());

@@ -12,6 +12,7 @@ import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.SwitchOffRules;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.core.TopicRules;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.metadata.image.TopicOrigin;
@@ -131,10 +132,9 @@ record TopicPlan(
     }
 
     int replicationFactor() {
-        long brokers = cluster.brokers().stream()
-                .filter(broker -> cluster.state().acceptsReplicas(broker.id()))
-                .count();
-        return existing.map(TopicImage::replicationFactor).orElse(Math.clamp(brokers, 1, source.replicationFactor()));
+        return existing.map(TopicImage::replicationFactor)
+                .orElseGet(() -> Math.max(
+                        1, TopicRules.placeableReplicas(cluster.state(), source.replicationFactor(), configs())));
     }
 
     int partitions() {
