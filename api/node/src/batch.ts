@@ -1,9 +1,11 @@
 // Encodes record batches, whose layout is in docs/internals/formats.md.
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import type { BufferPool } from './buffer-pool';
 import type { InitProducerResponse } from './contract';
 import { crc32c } from './hashes';
 import type { CheckedRecord } from './records';
+import { afterHeadroom, HEADROOM_BYTES } from './wire';
 
 const HEADER_BYTES = 61;
 const AT = {
@@ -12,12 +14,15 @@ const AT = {
 };
 const CODEC_GZIP = 1;
 /** The most bytes before a record's body: its length, attributes, time and offset. */
-export const PREFIX_BYTES_MAX = 19;
+const PREFIX_BYTES_MAX = 19;
+const RECORDS_AT = HEADROOM_BYTES + HEADER_BYTES;
 
-export interface EncodedRecord {
-  /** The key, value and headers: the part of a record that is the same in any batch. */
-  body: Buffer;
-  timestamp: number;
+/** The key, value and headers: the part of a record that is the same in any batch. It may be encoded already. */
+export type Body = CheckedRecord | Buffer;
+
+export interface Entry {
+  readonly timestamp: number;
+  readonly bodyBytes: number;
 }
 
 // Differences of times exceed 32 bits, so these functions divide instead of shifting.
@@ -45,55 +50,112 @@ function putField(target: Buffer, at: number, field?: Buffer): number {
   return start + field.length;
 }
 
-export function encodeBody({ key, value, headers }: CheckedRecord): Buffer {
-  const fields = [];
-  for (const header of headers) fields.push(Buffer.from(header.key), header.value);
-  let size = fieldBytes(key) + fieldBytes(value) + varintBytes(headers.length);
-  for (const field of fields) size += fieldBytes(field);
-  const body = Buffer.allocUnsafe(size);
-  let at = putField(body, 0, key);
-  at = putField(body, at, value);
-  at = putVarint(body, at, headers.length);
-  for (const field of fields) at = putField(body, at, field);
+export function bodyBytes({ key, value, headers }: CheckedRecord): number {
+  let bytes = fieldBytes(key) + fieldBytes(value) + varintBytes(headers.length);
+  for (const header of headers) {
+    const nameBytes = Buffer.byteLength(header.key);
+    bytes += varintBytes(nameBytes) + nameBytes + fieldBytes(header.value);
+  }
+  return bytes;
+}
+
+function putBody(target: Buffer, at: number, body: Body): void {
+  if (body instanceof Uint8Array) return target.set(body, at);
+  at = putField(target, at, body.key);
+  at = putField(target, at, body.value);
+  at = putVarint(target, at, body.headers.length);
+  for (const { key, value } of body.headers) {
+    at = putVarint(target, at, Buffer.byteLength(key));
+    at = putField(target, at + target.write(key, at), value);
+  }
+}
+
+export function encodeBody(record: CheckedRecord): Buffer {
+  const body = Buffer.allocUnsafe(bodyBytes(record));
+  putBody(body, 0, record);
   return body;
 }
 
-/** Returns an empty header, followed by the records. */
-function layOut(records: EncodedRecord[]): Buffer {
-  const size = records.reduce((sum, { body }) => sum + PREFIX_BYTES_MAX + body.length, HEADER_BYTES);
-  const batch = Buffer.allocUnsafe(size).fill(0, 0, HEADER_BYTES);
-  let at = HEADER_BYTES;
-  records.forEach(({ body, timestamp }, index) => {
-    const delta = timestamp - records[0].timestamp;
-    at = putVarint(batch, at, 1 + varintBytes(delta) + varintBytes(index) + body.length);
-    batch[at++] = 0;
-    at = putVarint(batch, at, delta);
-    at = putVarint(batch, at, index);
-    batch.set(body, at);
-    at += body.length;
-  });
-  return batch.subarray(0, at);
-}
+/** Encodes records as they are added, into the buffer that is later sent. */
+export class Batch<E extends Entry> {
+  readonly entries: E[] = [];
+  readonly #bodyStarts: number[] = [];
+  #buffer: Buffer;
+  #end = RECORDS_AT;
+  #maxTimestamp = 0;
 
-/** Encodes at least one record. Compression runs outside the event loop. */
-export async function encodeBatch(
-  records: EncodedRecord[], producer: InitProducerResponse, sequence: number, compress: boolean,
-): Promise<Buffer> {
-  let batch = layOut(records);
-  if (compress) {
-    batch = Buffer.concat([batch.subarray(0, HEADER_BYTES), await promisify(gzip)(batch.subarray(HEADER_BYTES))]);
-    batch.writeInt16BE(CODEC_GZIP, AT.attributes);
+  constructor(private readonly pool: BufferPool, expectedBytes: number) {
+    this.#buffer = pool.take(RECORDS_AT + expectedBytes);
   }
-  batch.writeInt32BE(batch.length - AT.leaderEpoch, AT.length);
-  batch.writeInt32BE(-1, AT.leaderEpoch);
-  batch.writeInt8(2, AT.magic);
-  batch.writeInt32BE(records.length - 1, AT.lastOffsetDelta);
-  batch.writeBigInt64BE(BigInt(records[0].timestamp), AT.baseTimestamp);
-  batch.writeBigInt64BE(BigInt(records.reduce((max, { timestamp }) => Math.max(max, timestamp), 0)), AT.maxTimestamp);
-  batch.writeBigInt64BE(BigInt(producer.producerId), AT.producerId);
-  batch.writeInt16BE(producer.producerEpoch, AT.producerEpoch);
-  batch.writeInt32BE(sequence, AT.baseSequence);
-  batch.writeInt32BE(records.length, AT.count);
-  batch.writeUInt32BE(crc32c(batch.subarray(AT.attributes)), AT.crc);
-  return batch;
+
+  /** The size of the records. */
+  get bytes(): number {
+    return this.#end - RECORDS_AT;
+  }
+
+  fits({ bodyBytes }: Entry, bytesMax: number): boolean {
+    // The header counts where that is negligible, so that a limit of 512 KiB needs no buffer of 1 MiB.
+    return this.bytes + PREFIX_BYTES_MAX + bodyBytes <= bytesMax - Math.min(RECORDS_AT, bytesMax / 32);
+  }
+
+  add(entry: E, body: Body): void {
+    const { timestamp, bodyBytes } = entry;
+    const buffer = this.#withRoom(PREFIX_BYTES_MAX + bodyBytes);
+    const index = this.entries.length;
+    const delta = index === 0 ? 0 : timestamp - this.entries[0].timestamp;
+    let at = putVarint(buffer, this.#end, 1 + varintBytes(delta) + varintBytes(index) + bodyBytes);
+    buffer[at++] = 0;
+    at = putVarint(buffer, at, delta);
+    at = putVarint(buffer, at, index);
+    putBody(buffer, at, body);
+    this.entries.push(entry);
+    this.#bodyStarts.push(at);
+    this.#end = at + bodyBytes;
+    this.#maxTimestamp = Math.max(this.#maxTimestamp, timestamp);
+  }
+
+  /** Copies two or more records into two batches. */
+  halves(): Batch<E>[] {
+    const halves = [new Batch<E>(this.pool, 0), new Batch<E>(this.pool, 0)];
+    this.entries.forEach((entry, index) => {
+      const at = this.#bodyStarts[index];
+      halves[index < this.entries.length >> 1 ? 0 : 1].add(entry, this.#buffer.subarray(at, at + entry.bodyBytes));
+    });
+    return halves;
+  }
+
+  /** Returns the encoded batch, which is valid until the next `seal` or `recycle`. Compression runs off the event loop. */
+  async seal(producer: InitProducerResponse, sequence: number, compress: boolean): Promise<Buffer> {
+    const { entries } = this;
+    let batch = afterHeadroom(this.#buffer, this.#end).fill(0, 0, HEADER_BYTES);
+    if (compress) {
+      batch = Buffer.concat([batch.subarray(0, HEADER_BYTES), await promisify(gzip)(batch.subarray(HEADER_BYTES))]);
+      batch.writeInt16BE(CODEC_GZIP, AT.attributes);
+    }
+    batch.writeInt32BE(batch.length - AT.leaderEpoch, AT.length);
+    batch.writeInt32BE(-1, AT.leaderEpoch);
+    batch.writeInt8(2, AT.magic);
+    batch.writeInt32BE(entries.length - 1, AT.lastOffsetDelta);
+    batch.writeBigInt64BE(BigInt(entries[0].timestamp), AT.baseTimestamp);
+    batch.writeBigInt64BE(BigInt(this.#maxTimestamp), AT.maxTimestamp);
+    batch.writeBigInt64BE(BigInt(producer.producerId), AT.producerId);
+    batch.writeInt16BE(producer.producerEpoch, AT.producerEpoch);
+    batch.writeInt32BE(sequence, AT.baseSequence);
+    batch.writeInt32BE(entries.length, AT.count);
+    batch.writeUInt32BE(crc32c(batch.subarray(AT.attributes)), AT.crc);
+    return batch;
+  }
+
+  /** Gives up the buffer. No call may still be about to send it. */
+  recycle(): void {
+    this.pool.give(this.#buffer);
+  }
+
+  #withRoom(bytes: number): Buffer {
+    if (this.#end + bytes <= this.#buffer.length) return this.#buffer;
+    const larger = this.pool.take(this.#end + bytes);
+    this.#buffer.copy(larger, 0, 0, this.#end);
+    this.recycle();
+    return (this.#buffer = larger);
+  }
 }

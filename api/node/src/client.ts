@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { Groups, Topics } from './admin';
 import { Cluster } from './cluster';
 import { Consumer, type ConsumerOptions } from './consumer';
 import { closed } from './errors';
+import type { Metrics } from './metrics';
 import { type ClientOptions, demand, long, noOthers, whole } from './options';
 import { append } from './partitions';
 import { checkParts } from './problems';
@@ -61,6 +63,7 @@ export class Client {
   readonly #cluster: Cluster;
   readonly #readers = new Set<Consumer | Worker>();
   readonly #producers = new Set<Producer>();
+  readonly #overdue = new AbortController();
   #closing?: Promise<void>;
 
   /** @param addresses `host:port` of one or more brokers, as a list or separated by commas */
@@ -101,12 +104,13 @@ export class Client {
     noOthers(rest);
     const offsets = consumer?.groupOffsets();
     try {
-      const written = await this.#cluster.call('TransactionService/Write', {
+      const runs = toRuns(records);
+      const written = await this.#cluster.writing(runs, () => this.#cluster.call('TransactionService/Write', {
         requestId: randomBytes(16),
-        records: toRuns(records),
+        records: runs,
         offsets,
         receipts: job && { queue: job.queue, done: [job.receipt] },
-      });
+      }));
       return written.records.map(({ topic, partition, baseOffset, recordCount }) =>
         ({ topic, partition, offset: baseOffset, count: recordCount }));
     } catch (error) {
@@ -126,13 +130,15 @@ export class Client {
   ): Promise<{ offset?: number; repeated: boolean }> {
     noOthers(rest);
     demand(partition !== undefined, 'append needs a topic and a partition');
-    const { offset, repeated } = await append(this.#cluster, {
+    const messages = [records].flat().map(toMessage);
+    // No trace header is added, because the broker refuses a repetition whose headers differ.
+    const { offset, repeated } = await this.#cluster.counters.writing(messages.length, append(this.#cluster, {
       topic,
       partition: whole('partition', partition),
-      records: { records: [records].flat().map(toMessage) },
+      records: { records: messages },
       expectedBaseOffset: long('expectedOffset', expectedOffset),
       producer: sequence && { clientId: sequence.writer, baseSequence: whole('base', sequence.base) },
-    }, { once: !sequence });
+    }, { once: !sequence }));
     return { offset, repeated };
   }
 
@@ -153,13 +159,30 @@ export class Client {
     return this.#cluster.retry(async (broker, limits) => {
       const [fetched] = (await broker.call('ConsumerService/Fetch', request, limits)).partitions;
       checkParts([fetched]);
-      return { records: decodeRecords(fetched, fetched.records), nextOffset: fetched.nextOffset };
+      const records = decodeRecords(fetched, fetched.records);
+      this.#cluster.counters.recordsReceived += records.length;
+      return { records, nextOffset: fetched.nextOffset };
     }, { waitMs });
   }
 
-  /** Stops workers and consumers, flushes producers, and disconnects. Calls still in flight throw a `ClosedError`. */
-  close(): Promise<void> {
-    return (this.#closing ??= this.#close());
+  metrics(): Metrics {
+    return this.#cluster.counters.snapshot();
+  }
+
+  /** Runs an action within the `process` span of a record or job, so that its own spans and records join that trace. */
+  async traced<T>(record: ConsumedRecord, action: () => T | PromiseLike<T>): Promise<T> {
+    const { tracing } = this.#cluster;
+    return tracing ? tracing.handle(record, undefined, action) : action();
+  }
+
+  /**
+   * Stops workers and consumers, flushes producers, and disconnects. Calls still in flight throw a `ClosedError`.
+   * `timeoutMs` bounds all steps together, also those of an earlier call.
+   */
+  async close(options?: { timeoutMs?: number }): Promise<void> {
+    const timeoutMs = whole('timeoutMs', options?.timeoutMs);
+    const timer = timeoutMs === undefined ? undefined : setTimeout(() => this.#overdue.abort(), timeoutMs);
+    await (this.#closing ??= this.#close()).finally(() => clearTimeout(timer));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -167,9 +190,17 @@ export class Client {
   }
 
   async #close(): Promise<void> {
-    // Running jobs may still need the producers.
-    await Promise.all([...this.#readers].map((reader) => reader.close()));
-    await Promise.all([...this.#producers].map((producer) => producer.close()));
+    const overdue = once(this.#overdue.signal, 'abort');
+    const closeAll = (parts: Iterable<{ close(): Promise<void> }>) =>
+      Promise.race([overdue, Promise.allSettled([...parts].map((part) => part.close()))]);
+    // Lingering records leave at once, but the producers stay open for the running jobs.
+    for (const producer of this.#producers) void producer.flush();
+    await closeAll(this.#readers);
+    await closeAll(this.#producers);
+    for (const reader of this.#readers) {
+      if (reader instanceof Worker) reader.abandon();
+    }
+    await Promise.all([...this.#producers].map((producer) => producer.close({ timeoutMs: 0 })));
     this.#cluster.close();
   }
 

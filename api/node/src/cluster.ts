@@ -1,9 +1,13 @@
+import { Addresses } from './addresses';
 import { Connection, type Limits } from './connection';
-import type { DescribeClusterResponse, TopicLeaders } from './contract';
+import type { TopicLeaders } from './contract';
+import { validateTls } from './credentials';
 import { amended, asFailure, closed, failure, type Reason, type WeirlogError } from './errors';
+import { Counters } from './metrics';
 import { type ClientOptions, demand, noOthers, parseAddresses, whole } from './options';
 import { backoffMs, isTransient } from './problems';
-import { lifetime, pause } from './waiting';
+import { type Outgoing, Tracing } from './tracing';
+import { lastInterruption, lifetime, pause } from './waiting';
 import type { Method, Request, Response } from './wire';
 
 /** The time for a first attempt. It doubles with each timeout, so that slow links and quotas make progress. */
@@ -12,10 +16,12 @@ const ATTEMPT_MS = 10_000;
 const ATTEMPT_MS_MIN = 100;
 /** A broker may learn of a new topic or partition this much later than another. */
 const METADATA_LAG_MS = 2000;
-/** How long requests avoid a failed broker. The others forward them meanwhile. */
-const AVOID_MS = 30_000;
+/** How long an outage is still waited out after Ctrl-C. */
+const INTERRUPTED_MS = 5000;
 
-const OF_BROKER = new Set<Reason>(['UNREACHABLE', 'TLS_FAILED', 'TIMED_OUT', 'SHUTTING_DOWN', 'METADATA_UNAVAILABLE']);
+/** Another address may not share these refusals. */
+const OF_ADDRESS = new Set<Reason>(['TLS_FAILED', 'CLUSTER_MISMATCH']);
+const OF_BROKER = new Set<Reason>([...OF_ADDRESS, 'UNREACHABLE', 'TIMED_OUT', 'SHUTTING_DOWN', 'METADATA_UNAVAILABLE']);
 const OF_LAG = new Set<Reason>(['UNKNOWN_TOPIC', 'UNKNOWN_PARTITION']);
 
 export interface RetryOptions extends Partial<Limits> {
@@ -32,32 +38,66 @@ export class Cluster {
   readonly clientId: string;
   readonly timeoutMs: number;
   readonly metadataMaxAgeMs: number;
+  readonly bootstrapOnly: boolean;
+  readonly counters = new Counters();
+  readonly tracing?: Tracing;
   readonly #options: ClientOptions;
-  readonly #bootstrap: string[];
+  readonly #addresses: Addresses;
   readonly #connections = new Map<string, Connection>();
   readonly #life = lifetime();
-  /** All known addresses, each with the time of its last failure. */
-  #failedAt: Map<string, number>;
+  readonly #createdAt = performance.now();
 
   constructor(addresses: string | readonly string[], options: ClientOptions) {
     const {
       clientId = 'weirlog-node', timeoutMs = 30_000, metadataMaxAgeMs = 60_000, tls, token, user, password, onWarning,
-      ...rest
+      bootstrapOnly = false, sameCluster, tracing, ...rest
     } = options;
     noOthers(rest);
     demand(/^[ -~]+$/.test(clientId), 'clientId must be printable ASCII');
     demand((user === undefined) === (password === undefined), 'give user and password together');
     demand(user === undefined || token === undefined, 'give either a token or a user');
+    validateTls(tls);
     this.clientId = clientId;
     this.timeoutMs = whole('timeoutMs', timeoutMs, 1);
     this.metadataMaxAgeMs = whole('metadataMaxAgeMs', metadataMaxAgeMs, 1);
     this.#options = { clientId, tls, token, user, password, onWarning };
-    this.#bootstrap = parseAddresses(addresses);
-    this.#failedAt = new Map(this.#bootstrap.map((address) => [address, -Infinity]));
+    this.bootstrapOnly = bootstrapOnly;
+    this.tracing = tracing ? new Tracing(clientId) : undefined;
+    this.#addresses = new Addresses(parseAddresses(addresses), { bootstrapOnly, sameCluster }, {
+      warn: (context, error) => this.warn(context, error),
+      forgot: (address) => this.#disconnect(address),
+    });
+  }
+
+  /** Rises when the client follows a given address to another cluster. */
+  get generation(): number {
+    return this.#addresses.generation;
+  }
+
+  /** Returns whether Ctrl-C was pressed a while ago, so that nothing is to wait for the end of an outage. */
+  get interrupted(): boolean {
+    const at = lastInterruption();
+    return at > this.#createdAt && performance.now() > at + INTERRUPTED_MS;
+  }
+
+  /** Returns false for an address that is unknown, has failed lately, or leads to another cluster. */
+  usable(address: string): boolean {
+    return this.#addresses.isUsable(address, performance.now());
+  }
+
+  /** Returns the connection to this very broker, if it is usable. */
+  direct(address: string): Connection | undefined {
+    return this.usable(address) ? this.#connection(address) : undefined;
   }
 
   call<M extends Method>(method: M, request: Request<M>, options?: RetryOptions): Promise<Response<M>> {
     return this.retry((broker, limits) => broker.call(method, request, limits), options);
+  }
+
+  /** Traces and counts a call that writes these records. */
+  writing<T>(runs: { topic: string; records: Outgoing[] }[], call: () => Promise<T>): Promise<T> {
+    const count = runs.reduce((sum, { records }) => sum + records.length, 0);
+    return this.counters.writing(count, this.tracing ? this.tracing.sending(runs, call) : call());
   }
 
   /** Repeats an attempt until it succeeds. The outcome of a failure is `UNKNOWN` if that of any attempt was. */
@@ -67,13 +107,15 @@ export class Cluster {
     let attemptMs = once ? Infinity : ATTEMPT_MS + waitMs;
     let uncertain = false;
     for (let failures = 1; ; failures++) {
-      const address = this.#choose(options.prefer);
+      const address = this.#addresses.choose(options.prefer ?? '', performance.now());
       try {
         signal.throwIfAborted();
         const limits = { deadline: Math.min(deadline, performance.now() + attemptMs), signal };
         return await attempt(this.#connection(address), limits);
       } catch (thrown) {
-        const error = asFailure(thrown);
+        let error = asFailure(thrown);
+        // A stranger at an advertised address must not turn an outage into a final failure.
+        if (error.reason === 'TLS_FAILED' && !this.#addresses.isGiven(address)) error = amended(error, { retryAfterMs: 0 });
         const now = performance.now();
         const delayMs = backoffMs(failures, error);
         uncertain ||= error.outcome === 'UNKNOWN';
@@ -81,10 +123,12 @@ export class Cluster {
         this.failed(address, error);
         const mayPass = isTransient(error)
           || (OF_LAG.has(error.reason) && now - began < METADATA_LAG_MS)
-          || (error.reason === 'TLS_FAILED' && failures < this.#failedAt.size);
-        if (!mayPass || (once && uncertain) || now + delayMs + ATTEMPT_MS_MIN > deadline) {
+          || (OF_ADDRESS.has(error.reason) && failures < this.#addresses.count);
+        const late = now + delayMs + ATTEMPT_MS_MIN > deadline || (this.interrupted && failures > this.#addresses.count);
+        if (!mayPass || late || (once && uncertain)) {
           throw amended(error, { outcome: uncertain ? 'UNKNOWN' : 'NOT_APPENDED' });
         }
+        this.counters.retries++;
         await pause(delayMs, signal);
       }
     }
@@ -94,7 +138,7 @@ export class Cluster {
   leaders(topic: string, options?: RetryOptions): Promise<TopicLeaders> {
     return this.retry(async (broker, limits) => {
       const cluster = await broker.call('ClusterService/DescribeCluster', { topics: [topic] }, limits);
-      this.#learn(cluster);
+      this.#addresses.learn(broker.address, cluster);
       if (cluster.topics.length > 0) return cluster.topics[0];
       const message = `topic ${topic} does not exist, or this user may not see it: create it, or check the rights`;
       throw failure('UNKNOWN_TOPIC', message, { metadata: { topic } });
@@ -104,7 +148,7 @@ export class Cluster {
   /** Sends the next requests elsewhere if the error concerns the broker itself. */
   failed(address: string, error: WeirlogError): void {
     if (!OF_BROKER.has(error.reason)) return;
-    if (this.#failedAt.has(address)) this.#failedAt.set(address, performance.now());
+    this.#addresses.failed(address, performance.now());
     this.#disconnect(address);
   }
 
@@ -120,15 +164,10 @@ export class Cluster {
     for (const address of this.#connections.keys()) this.#disconnect(address);
   }
 
-  #choose(prefer = ''): string {
-    if ((this.#failedAt.get(prefer) ?? Infinity) < performance.now() - AVOID_MS) return prefer;
-    return [...this.#failedAt].reduce((best, next) => (next[1] < best[1] ? next : best))[0];
-  }
-
   #connection(address: string): Connection {
     this.#life.signal.throwIfAborted();
     const connection = this.#connections.get(address)
-      ?? new Connection(address, this.#options, this.#life.signal, (cluster) => this.#learn(cluster));
+      ?? new Connection(address, this.#options, this.#life.signal, this.#addresses);
     this.#connections.set(address, connection);
     return connection;
   }
@@ -136,13 +175,5 @@ export class Cluster {
   #disconnect(address: string): void {
     this.#connections.get(address)?.close();
     this.#connections.delete(address);
-  }
-
-  #learn({ brokers }: DescribeClusterResponse): void {
-    const addresses = [...this.#bootstrap, ...brokers.map(({ address }) => address).filter(Boolean)];
-    this.#failedAt = new Map(addresses.map((address) => [address, this.#failedAt.get(address) ?? -Infinity]));
-    for (const address of this.#connections.keys()) {
-      if (!this.#failedAt.has(address)) this.#disconnect(address);
-    }
   }
 }

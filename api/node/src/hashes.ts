@@ -2,25 +2,25 @@ const CASTAGNOLI = 0x82f63b78;
 const MURMUR_SEED = 0x9747b28c;
 const MURMUR_MIX = 0x5bd1e995;
 
-/** Eight tables of 256 entries. Table n advances a byte past n further ones ("slicing by 8"). */
-const TABLES = new Int32Array(8 * 256);
+/** Sixteen tables of 256 entries. Table n advances a byte past n further ones ("slicing by 16"). */
+const TABLES = new Int32Array(16 * 256);
 for (let index = 0; index < TABLES.length; index++) {
   let crc = index < 256 ? index : TABLES[index - 256];
   for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? CASTAGNOLI : 0);
   TABLES[index] = crc;
 }
 
+const advance = (word: number, table: number) => TABLES[table + 0x300 + (word & 255)]
+  ^ TABLES[table + 0x200 + ((word >>> 8) & 255)] ^ TABLES[table + 0x100 + ((word >>> 16) & 255)] ^ TABLES[table + (word >>> 24)];
+
 export function crc32c(bytes: Buffer): number {
   const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let crc = -1;
   let at = 0;
-  for (const end = bytes.length - 8; at <= end; at += 8) {
-    const low = crc ^ words.getInt32(at, true);
-    const high = words.getInt32(at + 4, true);
-    crc = TABLES[0x700 + (low & 255)] ^ TABLES[0x600 + ((low >>> 8) & 255)]
-      ^ TABLES[0x500 + ((low >>> 16) & 255)] ^ TABLES[0x400 + (low >>> 24)]
-      ^ TABLES[0x300 + (high & 255)] ^ TABLES[0x200 + ((high >>> 8) & 255)]
-      ^ TABLES[0x100 + ((high >>> 16) & 255)] ^ TABLES[high >>> 24];
+  for (const end = bytes.length - 16; at <= end; at += 16) {
+    // The word that depends on the previous round comes last, so the processor overlaps the rounds.
+    crc = advance(words.getInt32(at + 12, true), 0) ^ advance(words.getInt32(at + 8, true), 0x400)
+      ^ advance(words.getInt32(at + 4, true), 0x800) ^ advance(crc ^ words.getInt32(at, true), 0xc00);
   }
   for (; at < bytes.length; at++) crc = TABLES[(crc ^ bytes[at]) & 255] ^ (crc >>> 8);
   return ~crc >>> 0;

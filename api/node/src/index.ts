@@ -8,7 +8,8 @@ export {
 
 export type { GroupDescription, Groups, TopicDescription, TopicOptions, Topics } from './admin';
 export type { AppendOptions, FetchOptions, WriteOptions, Written } from './client';
-export type { ClientOptions, TlsOptions } from './options';
+export type { Metrics } from './metrics';
+export type { ClientOptions, TlsContents, TlsOptions } from './options';
 export type { Consumer, ConsumerOptions } from './consumer';
 export type { Outcome, Reason } from './errors';
 export type { Acknowledgement, Producer, ProducerOptions } from './producer';

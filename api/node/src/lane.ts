@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { encodeBatch, type EncodedRecord, PREFIX_BYTES_MAX } from './batch';
+import { Batch, type Body, type Entry } from './batch';
+import type { BufferPool } from './buffer-pool';
 import type { Cluster } from './cluster';
 import type { InitProducerResponse } from './contract';
 import { amended, asFailure, failure, type Reason, type WeirlogError } from './errors';
@@ -9,11 +10,12 @@ import { Condition } from './waiting';
 /** A batch has the deadline of its last record, so it holds only records that were sent within this time. */
 const BATCH_SPAN_MS = 1000;
 
-const OF_ONE_RECORD = new Set<Reason>(['BATCH_TOO_LARGE', 'RECORD_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TIMESTAMP']);
+const OF_SIZE = new Set<Reason>(['BATCH_TOO_LARGE', 'RECORD_TOO_LARGE']);
+const OF_ONE_RECORD = new Set<Reason>([...OF_SIZE, 'INVALID_RECORD', 'INVALID_TIMESTAMP']);
 const OF_SEQUENCE = new Set<Reason>(['OUT_OF_ORDER_SEQUENCE', 'UNKNOWN_PRODUCER']);
 
 /** A record that is neither acknowledged nor failed. */
-export interface Pending extends EncodedRecord {
+export interface Pending extends Entry {
   partition?: number;
   keyHash?: number;
   deadline: number;
@@ -27,6 +29,7 @@ export interface Pending extends EncodedRecord {
 export interface Sending {
   cluster: Cluster;
   signal: AbortSignal;
+  pool: BufferPool;
   batchBytes: number;
   compress: boolean;
   lingerMs(): number;
@@ -45,6 +48,7 @@ export interface Target {
 }
 
 export function fail(sending: Sending, records: Pending[], error: WeirlogError): void {
+  sending.cluster.counters.failures += records.length;
   for (const record of records) record.reject(error);
   sending.release(records);
 }
@@ -60,12 +64,9 @@ export function fail(sending: Sending, records: Pending[], error: WeirlogError):
  */
 export class Lane {
   leader?: string;
-  /** The number of batches that were cut. */
-  batches = 0;
   busy = false;
-  readonly #queue: Pending[] = [];
+  readonly #queue: Batch<Pending>[] = [];
   readonly #due = new Condition();
-  #queuedBytes = 0;
   #batchBytes: number;
   #identity?: InitProducerResponse;
   #spent = false;
@@ -75,11 +76,21 @@ export class Lane {
     this.#batchBytes = sending.batchBytes;
   }
 
-  add(record: Pending): void {
-    this.#queue.push(record);
-    this.#queuedBytes += record.body.length + PREFIX_BYTES_MAX;
+  /** Returns whether the record would join a batch that has begun. */
+  joins(record: Pending): boolean {
+    const last = this.#queue.at(-1);
+    return last !== undefined && last.fits(record, this.#batchBytes)
+      && record.deadline <= last.entries[0].deadline + BATCH_SPAN_MS + this.sending.lingerMs();
+  }
+
+  add(record: Pending, body: Body): void {
+    const queue = this.#queue;
+    const begins = !this.joins(record);
+    const batch = begins ? new Batch<Pending>(this.sending.pool, queue.at(-1)?.bytes ?? 0) : queue[queue.length - 1];
+    batch.add(record, body);
+    if (begins) queue.push(batch);
     if (!this.busy) void this.#run();
-    else if (this.#queuedBytes >= this.#batchBytes) this.hurry();
+    else if (begins) this.hurry();
   }
 
   /** Ends the current linger. */
@@ -90,57 +101,46 @@ export class Lane {
   async #run(): Promise<void> {
     this.busy = true;
     while (this.#queue.length > 0) {
-      const lingerMs = this.#queuedBytes < this.#batchBytes ? this.sending.lingerMs() : 0;
+      const isFull = this.#queue.length > 1 || this.#queue[0].bytes >= this.#batchBytes;
+      const lingerMs = isFull ? 0 : this.sending.lingerMs();
       await (lingerMs > 0 ? this.#due.wait(lingerMs) : nextTurn());
-      await this.#deliver(this.#cut());
+      await this.#deliver(this.#queue.shift()!);
     }
     this.busy = false;
   }
 
-  #cut(): Pending[] {
-    const latest = this.#queue[0].deadline + BATCH_SPAN_MS + this.sending.lingerMs();
-    let count = 0;
-    let bytes = 0;
-    for (const { body, deadline } of this.#queue) {
-      const size = body.length + PREFIX_BYTES_MAX;
-      if (count > 0 && (bytes + size > this.#batchBytes || deadline > latest)) break;
-      bytes += size;
-      count++;
-    }
-    this.batches++;
-    this.#queuedBytes -= bytes;
-    return this.#queue.splice(0, count);
-  }
-
-  async #deliver(records: Pending[]): Promise<void> {
+  async #deliver(batch: Batch<Pending>): Promise<void> {
     const { topic, partition } = this.target;
+    const records = batch.entries;
+    if (batch.bytes > this.#batchBytes && records.length > 1) return this.#split(batch);
     try {
-      const offset = await this.#append(records);
+      const offset = await this.#append(batch);
+      batch.recycle();
+      this.sending.cluster.counters.recordsSent += records.length;
       records.forEach((record, index) => record.resolve({ topic, partition, offset: offset + index }));
       this.sending.release(records);
     } catch (thrown) {
       const error = asFailure(thrown);
       const certain = error.outcome === 'NOT_APPENDED';
       this.#spent ||= !certain || OF_SEQUENCE.has(error.reason);
-      if (certain && OF_SEQUENCE.has(error.reason) && this.#sequence > 0) return this.#deliver(records);
-      if (certain && OF_ONE_RECORD.has(error.reason) && records.length > 1) return this.#split(records, error);
+      if (certain && OF_SEQUENCE.has(error.reason) && this.#sequence > 0) return this.#deliver(batch);
+      if (certain && OF_ONE_RECORD.has(error.reason) && records.length > 1) {
+        // A little more than half lets both halves through.
+        if (OF_SIZE.has(error.reason)) this.#batchBytes = Math.min(this.#batchBytes, 0.6 * batch.bytes);
+        return this.#split(batch);
+      }
       if (error.reason === 'TOPIC_ID_MISMATCH' || error.reason === 'UNKNOWN_TOPIC') this.target.invalidate();
       fail(this.sending, records, error);
     }
   }
 
   /** Halves a rejected batch until the bad record fails alone. */
-  async #split(records: Pending[], error: WeirlogError): Promise<void> {
-    if (error.reason === 'BATCH_TOO_LARGE') {
-      const bytes = records.reduce((sum, { body }) => sum + body.length + PREFIX_BYTES_MAX, 0);
-      this.#batchBytes = Math.min(this.#batchBytes, bytes / 2);
-    }
-    const half = records.length >> 1;
-    await this.#deliver(records.slice(0, half));
-    await this.#deliver(records.slice(half));
+  async #split(batch: Batch<Pending>): Promise<void> {
+    for (const half of batch.halves()) await this.#deliver(half);
   }
 
-  async #append(records: Pending[]): Promise<number> {
+  async #append(unsealed: Batch<Pending>): Promise<number> {
+    const records = unsealed.entries;
     const { cluster, signal, compress } = this.sending;
     const { topic, topicId, partition } = this.target;
     const { deadline } = records[records.length - 1];
@@ -155,7 +155,7 @@ export class Lane {
       this.#spent = false;
       this.#sequence = 0;
     }
-    const batch = await encodeBatch(records, this.#identity, this.#sequence, compress);
+    const batch = await unsealed.seal(this.#identity, this.#sequence, compress);
     const { offset, leader } =
       await append(cluster, { topic, topicId, partition, batch }, { deadline, signal, prefer: this.leader });
     this.#sequence = (this.#sequence + records.length) % 2 ** 31;

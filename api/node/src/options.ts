@@ -1,13 +1,21 @@
 import { failure, type WeirlogError } from './errors';
 
-/** The contents of PEM files. */
+/** The contents of PEM files, or the sources from which each new connection takes them. */
 export interface TlsOptions {
   /** The authorities to trust. Default: those of Node.js. */
   ca?: string | Buffer;
   /** The client's certificate and key, for brokers that ask for one. */
   cert?: string | Buffer;
   key?: string | Buffer;
+  /** Paths in place of `ca`, `cert` and `key`. */
+  caFile?: string;
+  certFile?: string;
+  keyFile?: string;
+  /** Returns the current contents, which override the other options. Its failures are retried. */
+  load?: () => TlsContents | Promise<TlsContents>;
 }
+
+export type TlsContents = Pick<TlsOptions, 'ca' | 'cert' | 'key'>;
 
 export interface ClientOptions {
   /** A name for the brokers' logs and quotas, in printable ASCII. Default: `weirlog-node`. */
@@ -16,8 +24,14 @@ export interface ClientOptions {
   timeoutMs?: number;
   /** How often producers and consumers look for new partitions. Default: 1 min. */
   metadataMaxAgeMs?: number;
+  /** Connects only to the given addresses, as a tunnel or a load balancer needs. Their brokers forward. */
+  bootstrapOnly?: boolean;
+  /** Reports `CLUSTER_MISMATCH` if a given address leads to a new cluster. By default the client warns and follows. */
+  sameCluster?: boolean;
+  /** Creates spans, and carries their context in the records' headers. It needs `@opentelemetry/api`. */
+  tracing?: boolean;
   tls?: boolean | TlsOptions;
-  /** A token, or a function that returns the current one. The function is called for each request. */
+  /** A token, or a function that returns the current one. The function is called for each request, and retried. */
   token?: string | (() => string | Promise<string>);
   user?: string;
   password?: string;

@@ -75,6 +75,15 @@ function unexplained({ code, details }: StatusObject, address: string): WeirlogE
   if (code === status.RESOURCE_EXHAUSTED && details.includes('exceeds maximum size')) {
     return failure('RECORD_TOO_LARGE', `${details}: send less, or raise max.request.bytes of the brokers`);
   }
+  // gRPC reports an HTTP status only in this text.
+  if (details.includes('HTTP status code 413')) {
+    return failure('RECORD_TOO_LARGE', `a proxy at ${address} refused the request (HTTP 413): send less, or raise its limit`);
+  }
+  if (code === status.UNAUTHENTICATED || code === status.PERMISSION_DENIED) {
+    const reason = code === status.UNAUTHENTICATED ? 'NOT_LOGGED_IN' : 'NOT_ALLOWED';
+    // A proxy also answers so while its own source of logins is down.
+    return failure(reason, `a proxy at ${address} refused the request (${details}): check its rules`, { retryAfterMs: 0 });
+  }
   if (/certificate|SSL routines/i.test(details)) {
     return failure('TLS_FAILED', `TLS with ${address} failed (${details}): check the option tls`, { outcome });
   }

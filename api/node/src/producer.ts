@@ -1,11 +1,14 @@
-import { encodeBody } from './batch';
+import { performance } from 'node:perf_hooks';
+import { bodyBytes } from './batch';
+import { BufferPool } from './buffer-pool';
 import type { Cluster } from './cluster';
 import { closed, failure } from './errors';
 import { keyHash } from './hashes';
 import type { Pending, Sending } from './lane';
 import { demand, long, noOthers, whole } from './options';
-import { checkRecord, type NewRecord, type TopicPartition } from './records';
+import { type CheckedRecord, checkRecord, type NewRecord, type TopicPartition } from './records';
 import { TopicWriter } from './topic-writer';
+import type { EndSpan } from './tracing';
 import { Condition, lifetime } from './waiting';
 
 /** An estimate of the heap for a record's promise and bookkeeping. */
@@ -28,6 +31,23 @@ export interface Acknowledgement extends TopicPartition {
   readonly offset: number;
 }
 
+type Result = Pick<Pending, 'resolve' | 'reject'>;
+
+/** Ends the span without a handler on the promise, which would hide a rejection that the program does not handle. */
+function ending(end: EndSpan, { resolve, reject }: Result): Result {
+  // A span processor's exception must not break the lane.
+  return {
+    resolve(place) {
+      queueMicrotask(() => end(undefined, place));
+      resolve(place);
+    },
+    reject(error) {
+      queueMicrotask(() => end(error));
+      reject(error);
+    },
+  };
+}
+
 /** Writes records in batches. Each is stored once, and each partition gets them in the order of the `send` calls. */
 export class Producer {
   readonly #sending: Sending;
@@ -38,6 +58,7 @@ export class Producer {
   readonly #life = lifetime();
   readonly #released = new Condition();
   #usedBytes = 0;
+  #unsettled = 0;
   #refusedBytes = 0;
   #generation = { open: 0 };
   #flushes = 0;
@@ -58,6 +79,7 @@ export class Producer {
     this.#sending = {
       cluster,
       signal: this.#life.signal,
+      pool: new BufferPool(bufferBytes),
       batchBytes: whole('batchBytes', batchBytes, 1),
       compress: compression === 'gzip',
       lingerMs: () => (this.#flushes > 0 ? 0 : lingerMs),
@@ -71,22 +93,19 @@ export class Producer {
    */
   send(topic: string, record: NewRecord & { partition?: number }): Promise<Acknowledgement> {
     return new Promise((resolve, reject) => {
-      if (this.#closing) throw closed('producer');
-      demand(typeof topic === 'string', 'send takes the name of a topic, and a record');
-      const checked = checkRecord(record);
-      const now = performance.now();
-      const pending: Pending = {
-        body: encodeBody(checked),
-        timestamp: checked.timestamp ?? Date.now(),
-        partition: whole('partition', record.partition),
-        keyHash: checked.key && keyHash(checked.key),
-        deadline: now + this.#deliveryTimeoutMs,
-        generation: this.#generation,
-        resolve,
-        reject,
-      };
-      this.#reserve(pending);
-      this.#writer(topic).add(pending, now);
+      const { counters, tracing } = this.#sending.cluster;
+      let end: EndSpan | undefined;
+      try {
+        if (this.#closing) throw closed('producer');
+        demand(typeof topic === 'string', 'send takes the name of a topic, and a record');
+        const checked = checkRecord(record);
+        end = tracing?.send(topic, [checked]);
+        this.#add(topic, checked, record.partition, end ? ending(end, { resolve, reject }) : { resolve, reject });
+      } catch (error) {
+        counters.failures++;
+        end?.(error);
+        throw error;
+      }
     });
   }
 
@@ -104,16 +123,43 @@ export class Producer {
 
   /** Flushes for at most `timeoutMs` (default: the client's). Records left then fail with a `ClosedError`. */
   async close({ timeoutMs = this.#sending.cluster.timeoutMs }: { timeoutMs?: number } = {}): Promise<void> {
-    const abort = () => this.#life.abort(failure('CLOSED', 'the producer was closed before the acknowledgement came'));
-    const timer = setTimeout(abort, whole('timeoutMs', timeoutMs));
+    const timer = setTimeout(() => this.#abort(), whole('timeoutMs', timeoutMs));
     await (this.#closing ??= this.flush());
     clearTimeout(timer);
-    abort();
+    this.#abort();
     this.#onClose();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #add(topic: string, record: CheckedRecord, partition: number | undefined, { resolve, reject }: Result): void {
+    const now = performance.now();
+    const pending: Pending = {
+      bodyBytes: bodyBytes(record),
+      timestamp: record.timestamp ?? Date.now(),
+      partition: whole('partition', partition),
+      keyHash: record.key && keyHash(record.key),
+      deadline: now + this.#deliveryTimeoutMs,
+      generation: this.#generation,
+      resolve,
+      reject,
+    };
+    this.#reserve(pending);
+    try {
+      this.#writer(topic).add(pending, record, now);
+    } catch (error) {
+      this.#release([pending]); // The copy has failed, for example from a buffer that was transferred to a thread.
+      throw error;
+    }
+  }
+
+  #abort(): void {
+    if (this.#life.signal.aborted) return;
+    const error = failure('CLOSED', 'the producer was closed before the acknowledgement came');
+    if (this.#unsettled > 0) this.#sending.cluster.warn(`${this.#unsettled} record(s) failed`, error);
+    this.#life.abort(error);
   }
 
   async #flush(earlier?: Promise<void>): Promise<void> {
@@ -138,8 +184,8 @@ export class Producer {
     return writer;
   }
 
-  #reserve({ body, generation }: Pending): void {
-    const bytes = body.length + RECORD_OVERHEAD_BYTES;
+  #reserve({ bodyBytes, generation }: Pending): void {
+    const bytes = bodyBytes + RECORD_OVERHEAD_BYTES;
     if (bytes > this.#bufferBytes) {
       throw failure('RECORD_TOO_LARGE', `the record needs ${bytes} bytes: raise bufferBytes from ${this.#bufferBytes}`);
     }
@@ -148,14 +194,20 @@ export class Producer {
       throw failure('BUFFER_FULL', "the producer's buffer is full: await producer.ready() first, or raise bufferBytes");
     }
     this.#usedBytes += bytes;
+    this.#sending.cluster.counters.bufferedBytes += bytes;
+    this.#unsettled++;
     generation.open++;
   }
 
   #release(records: Pending[]): void {
-    for (const { body, generation } of records) {
-      this.#usedBytes -= body.length + RECORD_OVERHEAD_BYTES;
+    let bytes = 0;
+    for (const { bodyBytes, generation } of records) {
+      bytes += bodyBytes + RECORD_OVERHEAD_BYTES;
       generation.open--;
     }
+    this.#usedBytes -= bytes;
+    this.#sending.cluster.counters.bufferedBytes -= bytes;
+    this.#unsettled -= records.length;
     this.#released.notify();
   }
 }

@@ -143,12 +143,13 @@ export class Queues {
   async put(topic: string, records: NewRecord | readonly NewRecord[], options: { delayMs?: number } = {}): Promise<void> {
     const { delayMs, ...rest } = options;
     noOthers(rest);
-    await this.#cluster.call('QueueService/Put', {
+    const request = {
       topic,
       records: [records].flat().map(toMessage),
       delay: fromMillis(long('delayMs', delayMs)),
       requestId: randomBytes(16),
-    });
+    };
+    await this.#cluster.writing([request], () => this.#cluster.call('QueueService/Put', request));
   }
 
   /** Leases jobs, or returns none after `waitMs`. Nothing extends these leases automatically. */
@@ -156,6 +157,7 @@ export class Queues {
     const maxWait = fromMillis(whole('waitMs', waitMs, 0, 60_000));
     const request = { queue, maxJobs: whole('maxJobs', maxJobs, 1), maxWait, requestId: randomBytes(16) };
     const { jobs } = await this.#cluster.call('QueueService/Take', request, { waitMs });
+    this.#cluster.counters.recordsReceived += jobs.length;
     return jobs.map((job) => toJob(queue, job));
   }
 

@@ -1,19 +1,32 @@
 import { randomInt } from 'node:crypto';
-import { PREFIX_BYTES_MAX } from './batch';
+import { type Body, encodeBody } from './batch';
 import type { InitProducerResponse, TopicLeaders } from './contract';
-import { amended, failure } from './errors';
+import { amended, asFailure, failure } from './errors';
 import { fail, Lane, type Pending, type Sending, type Target } from './lane';
 import { isTransient } from './problems';
+import type { CheckedRecord } from './records';
+import { within } from './waiting';
+
+/** Records share the failure of a request if their deadlines are at most this much later. */
+const DEADLINE_SPAN_MS = 1000;
 
 /** Returns the source of one producer id and its epochs. Lanes that ask at the same time share a request. */
 function identities({ cluster, signal }: Sending): Target['identity'] {
   let newest: InitProducerResponse | undefined;
-  let asking: Promise<InitProducerResponse> | undefined;
+  let asking: { answer: Promise<InitProducerResponse>; deadline: number } | undefined;
+  const ask = (deadline: number) => cluster.call('ProducerService/InitProducer', { ...newest }, { deadline, signal })
+    .then((next) => (newest = next))
+    .finally(() => (asking = undefined));
   return async (spent, deadline) => {
-    if (newest && newest !== spent) return newest;
-    return (asking ??= cluster.call('ProducerService/InitProducer', { ...newest }, { deadline, signal })
-      .then((next) => (newest = next))
-      .finally(() => (asking = undefined)));
+    while (!newest || newest === spent) {
+      const shared = (asking ??= { answer: ask(deadline), deadline });
+      // The request may have another lane's deadline, which must neither prolong this wait nor cut it short.
+      if (deadline < shared.deadline) return within(shared.answer, deadline - performance.now(), 'getting a producer id');
+      await shared.answer.catch((error) => {
+        if (!isTransient(asFailure(error)) || deadline <= shared.deadline + DEADLINE_SPAN_MS) throw error;
+      });
+    }
+    return newest;
   };
 }
 
@@ -22,11 +35,12 @@ export class TopicWriter {
   #lanes: Lane[] = [];
   #known?: Pick<Target, 'topicId' | 'identity'>;
   #valid = false;
+  #clusterGeneration = 0;
   #refreshAt = 0;
   #refreshing = false;
   /** Records that wait for the topic's metadata, or behind such a record. */
-  #waiting: Pending[] = [];
-  #sticky = { partition: randomInt(2 ** 30), batches: 0, bytes: 0 };
+  #waiting: { record: Pending; body: Buffer }[] = [];
+  #sticky = randomInt(2 ** 30);
 
   constructor(private readonly sending: Sending, private readonly topic: string) {}
 
@@ -35,10 +49,11 @@ export class TopicWriter {
     return !this.#refreshing && performance.now() > this.#refreshAt && !this.#lanes.some((lane) => lane.busy);
   }
 
-  add(record: Pending, now: number): void {
+  add(record: Pending, body: CheckedRecord, now: number): void {
+    this.#valid &&= this.#clusterGeneration === this.sending.cluster.generation;
     const waits = !this.#valid || this.#waiting.length > 0 || (record.partition ?? 0) >= this.#lanes.length;
-    if (waits) this.#waiting.push(record);
-    else this.#route(record);
+    if (waits) this.#waiting.push({ record, body: encodeBody(body) });
+    else this.#route(record, body);
     if ((waits || now > this.#refreshAt) && !this.#refreshing) void this.#refresh(record.deadline);
   }
 
@@ -51,16 +66,16 @@ export class TopicWriter {
     this.#refreshing = true;
     try {
       this.#learn(await cluster.leaders(this.topic, { deadline, signal }));
-      for (const record of this.#waiting.splice(0)) this.#route(record);
+      for (const { record, body } of this.#waiting.splice(0)) this.#route(record, body);
     } catch (thrown) {
       const error = amended(thrown, { outcome: 'NOT_APPENDED' });
-      // Records that were sent over a second later keep their own deadlines.
-      const until = isTransient(error) ? Math.max(deadline, performance.now()) + 1000 : Infinity;
-      const expired = this.#waiting.findLastIndex((record) => record.deadline <= until) + 1;
-      fail(this.sending, this.#waiting.splice(0, expired), error);
+      const goesOn = isTransient(error) && !cluster.interrupted;
+      const until = goesOn ? Math.max(deadline, performance.now()) + DEADLINE_SPAN_MS : Infinity;
+      const expired = this.#waiting.findLastIndex(({ record }) => record.deadline <= until) + 1;
+      fail(this.sending, this.#waiting.splice(0, expired).map(({ record }) => record), error);
     }
     this.#refreshing = false;
-    if (this.#waiting.length > 0) void this.#refresh(this.#waiting[0].deadline);
+    if (this.#waiting.length > 0) void this.#refresh(this.#waiting[0].record.deadline);
   }
 
   #learn({ topicId, partitions }: TopicLeaders): void {
@@ -75,30 +90,27 @@ export class TopicWriter {
       this.#lanes[partition].leader = leader?.address;
     }
     this.#valid = true;
+    this.#clusterGeneration = this.sending.cluster.generation;
     this.#refreshAt = performance.now() + this.sending.cluster.metadataMaxAgeMs;
   }
 
-  #route(record: Pending): void {
+  #route(record: Pending, body: Body): void {
     const count = this.#lanes.length;
     const partition = record.partition ?? (record.keyHash === undefined ? this.#stick(record) : record.keyHash % count);
-    if (partition < count) return this.#lanes[partition].add(record);
+    if (partition < count) return this.#lanes[partition].add(record, body);
     const message = `topic ${this.topic} has the partitions 0 to ${count - 1}, not ${partition}`;
     fail(this.sending, [record], failure('UNKNOWN_PARTITION', message));
   }
 
   /** Records without a key fill one batch, and then move on to the next partition that has a leader. */
-  #stick({ body }: Pending): number {
+  #stick(record: Pending): number {
     const lanes = this.#lanes;
-    const bytes = body.length + PREFIX_BYTES_MAX;
-    let { partition } = this.#sticky;
-    this.#sticky.bytes += bytes;
-    if (lanes[partition]?.batches !== this.#sticky.batches || this.#sticky.bytes > this.sending.batchBytes) {
-      for (let tried = 0; tried < lanes.length; tried++) {
-        partition = (partition + 1) % lanes.length;
-        if (lanes[partition].leader) break;
-      }
-      this.#sticky = { partition, batches: lanes[partition].batches, bytes };
+    if (lanes[this.#sticky]?.joins(record)) return this.#sticky;
+    lanes[this.#sticky]?.hurry();
+    for (let tried = 0; tried < lanes.length; tried++) {
+      this.#sticky = (this.#sticky + 1) % lanes.length;
+      if (lanes[this.#sticky].leader) break;
     }
-    return partition;
+    return this.#sticky;
   }
 }

@@ -1,10 +1,19 @@
 import { setMaxListeners } from 'node:events';
 import { asFailure, failure } from './errors';
 
-/** Returns a signal that aborts on the first SIGINT or SIGTERM. A second one ends the process as usual. */
+let interruptedAt = -Infinity;
+
+/** Returns the `performance.now()` at which a {@link shutdownSignal} last took a SIGINT. */
+export const lastInterruption = () => interruptedAt;
+
+/**
+ * Returns a signal that aborts on the first SIGINT or SIGTERM. A second one ends the process as usual. From 5 s after
+ * a SIGINT, the clients that existed by then fail their calls instead of waiting out an outage.
+ */
 export function shutdownSignal(): AbortSignal {
   const controller = lifetime();
-  const stop = () => {
+  const stop = (name: NodeJS.Signals) => {
+    if (name === 'SIGINT') interruptedAt = performance.now();
     process.off('SIGINT', stop).off('SIGTERM', stop);
     controller.abort();
   };

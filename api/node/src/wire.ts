@@ -18,6 +18,31 @@ function read(type: Type, bytes: Buffer) {
 
 export const decode = <T>(type: string, bytes: Buffer) => read(root.lookupType(type), bytes) as T;
 
+/** The space for an append's other fields. A topic's name has at most 249 characters. */
+export const HEADROOM_BYTES = 384;
+/** Field 15 of `AppendRequest`, which is length-delimited. */
+const BATCH_TAG = (15 << 3) | 2;
+const withHeadroom = new WeakSet<Buffer>();
+
+/** Returns the batch that follows the buffer's headroom. An append encodes itself there instead of copying the batch. */
+export function afterHeadroom(buffer: Buffer, end: number): Buffer {
+  const batch = buffer.subarray(HEADROOM_BYTES, end);
+  withHeadroom.add(batch);
+  return batch;
+}
+
+function write(type: Type, message: object & { batch?: Buffer }): Buffer {
+  const { batch } = message;
+  if (batch && withHeadroom.has(batch)) {
+    const head = type.encode(type.fromObject({ ...message, batch: undefined })).uint32(BATCH_TAG).uint32(batch.length).finish();
+    if (head.length > HEADROOM_BYTES) return Buffer.concat([head, batch]);
+    const whole = Buffer.from(batch.buffer, batch.byteOffset - head.length, head.length + batch.length);
+    whole.set(head);
+    return whole;
+  }
+  return type.encode(type.fromObject(message)).finish() as Buffer;
+}
+
 /** Returns the path, serializer and deserializer that gRPC needs for a method. */
 export function codec<M extends Method>(method: M) {
   const [service, name] = method.split('/');
@@ -25,7 +50,7 @@ export function codec<M extends Method>(method: M) {
     root.lookupService(`weirlog.v1.${service}`).methods[name];
   return [
     `/weirlog.v1.${method}`,
-    (message: Request<M>) => request!.encode(request!.fromObject(message)).finish() as Buffer,
+    (message: Request<M>) => write(request!, message),
     (bytes: Buffer) => read(response!, bytes) as Response<M>,
   ] as const;
 }

@@ -27,6 +27,11 @@ export class WorkLedger {
     return this.stopping && this.#credit + this.#running.size + this.#unsent.length + this.#unconfirmed.size === 0;
   }
 
+  /** Returns whether the worker has stopped and its handlers have returned. */
+  get isIdle(): boolean {
+    return this.stopping && this.#running.size === 0;
+  }
+
   /** Returns whether the job is to run. A worker that stops releases it instead. */
   arrived(job: Job): boolean {
     this.#credit = Math.max(0, this.#credit - 1);

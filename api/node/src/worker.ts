@@ -1,4 +1,4 @@
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import type { Cluster } from './cluster';
 import type { Settlement, WorkResponse } from './contract';
 import { asFailure, closed, failure } from './errors';
@@ -59,6 +59,7 @@ export class Worker {
   ) {
     noOthers(rest);
     demand(typeof handler === 'function', 'work takes the name of a queue, and a function');
+    demand(!types.isGeneratorFunction(handler), 'a generator cannot be a handler: its jobs would be done without running');
     whole('maxHoldMs', maxHoldMs, 1, 12 * HOUR_MS);
     this.#ledger = new WorkLedger(whole('concurrency', concurrency, 1, 10_000));
     this.#stopTimeoutMs = whole('stopTimeoutMs', stopTimeoutMs);
@@ -67,6 +68,7 @@ export class Worker {
       forget();
       clearTimeout(this.#stopTimer);
     });
+    this.ended.catch(() => cluster.counters.failures++);
   }
 
   async close(): Promise<void> {
@@ -74,9 +76,14 @@ export class Worker {
     await this.ended.catch(() => {}); // The caller of work() gets the failure.
   }
 
+  /** Stops waiting for the running jobs and their results. */
+  abandon(): void {
+    this.#life.abort(closed('worker'));
+  }
+
   #stop(): void {
     this.#ledger.stopping = true;
-    this.#stopTimer ??= setTimeout(() => this.#life.abort(closed('worker')), this.#stopTimeoutMs).unref();
+    this.#stopTimer ??= setTimeout(() => this.abandon(), this.#stopTimeoutMs).unref();
     this.#flushSoon();
   }
 
@@ -89,11 +96,13 @@ export class Worker {
       if (!this.#connected || !isTransient(error)) throw error;
       if (++this.#losses > 1) this.cluster.warn(`the worker of queue ${this.queue} keeps trying`, error);
       this.#ledger.streamEnded();
+      if (this.cluster.interrupted && this.#losses > 1 && this.#ledger.isIdle) break;
+      this.cluster.counters.retries++;
       this.#flushSoon();
       await pause(backoffMs(this.#losses, error), signal);
     }
     if (!this.#ledger.isDrained) {
-      throw failure('TIMED_OUT', 'jobs were unsettled after stopTimeoutMs: they run again when their leases end');
+      throw failure('TIMED_OUT', 'the worker stopped with unsettled jobs: they run again when their leases end');
     }
   }
 
@@ -132,8 +141,10 @@ export class Worker {
   }
 
   async #handle(job: Job): Promise<void> {
+    const { counters, tracing } = this.cluster;
+    counters.recordsReceived++;
     try {
-      await this.handler(job);
+      await (tracing ? tracing.handle(job, this.queue, () => this.handler(job)) : this.handler(job));
       this.#ledger.finished(job, settlement(job, 'done'));
     } catch (thrown) {
       this.#ledger.finished(job, this.#failed(job, thrown));

@@ -50,6 +50,7 @@ test('invalid arguments are refused before anything is sent', async (t) => {
     () => client.consumer('t', { groupId: 'g' }),
     () => client.consumer('t', { from: 'start' }),
     () => client.work('q', () => {}, { concurrency: 0 }),
+    () => client.work('q', function* () {}),
     ...records.map((record) => () => client.producer().send('t', record)),
   ]) await assert.rejects(async () => call(), { reason: 'INVALID_REQUEST' }, String(call));
 });

@@ -6,6 +6,7 @@ import * as imported from 'weirlog';
 import { ConsumeStream } from '../dist/consume-stream.js';
 import { failure } from '../dist/errors.js';
 import { crc32c, keyHash } from '../dist/hashes.js';
+import { Counters } from '../dist/metrics.js';
 import { Producer } from '../dist/producer.js';
 import { Reading } from '../dist/reading.js';
 import { scram } from '../dist/scram.js';
@@ -19,6 +20,7 @@ test('import and require give the same classes', () => {
 
 test('hashes match the check value of CRC32C and the Java client', () => {
   assert.equal(crc32c(Buffer.from('123456789')), 0xe3069283);
+  assert.equal(crc32c(Buffer.from(numbers(32).map(Number))), 0x46dd794e);
   const java = { '': 275646681, 21: -973932308, abc: 479470107, foobar: -790332482, 'a-little-bit-long-string': -985981536 };
   for (const [key, hash] of Object.entries(java)) assert.equal(keyHash(Buffer.from(key)), hash & 0x7fffffff);
 });
@@ -55,12 +57,13 @@ function faultyCluster(seed, log) {
     if (chance(30)) late.splice(0).forEach(store);
     if (chance(5)) sequence = 0;
     if (chance(10)) throw failure('NOT_ENOUGH_REPLICAS', '');
-    const result = chance(10) ? void late.push(batch) : store(batch);
+    const result = chance(10) ? void late.push(Buffer.from(batch)) : store(batch);
     if (result === undefined || chance(10)) throw failure('TIMED_OUT', '', { outcome: 'UNKNOWN' });
     if (result instanceof Error) throw result;
     return { results: [{ appended: { baseOffset: result } }] };
   };
   return {
+    counters: new Counters(),
     leaders: async () => ({ topicId: Buffer.alloc(16), partitions: [{ partition: 0 }] }),
     call: async (_, { producerEpoch = -1 }) => ({ producerId: '7', producerEpoch: producerEpoch + 1 }),
     retry: (attempt, limits) => attempt({ call }, limits),

@@ -56,3 +56,11 @@ export function proxy(t) {
     socket.on('close', () => broker.destroy()).pipe(broker).pipe(socket);
   });
 }
+
+/** @param {() => unknown} condition */
+export async function eventually(condition) {
+  for (const deadline = Date.now() + 20_000; !await condition();) {
+    if (Date.now() > deadline) throw new Error(`never true: ${condition}`);
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  }
+}

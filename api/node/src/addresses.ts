@@ -1,0 +1,121 @@
+import type { DescribeClusterResponse } from './contract';
+import { failure, type WeirlogError } from './errors';
+import type { ClientOptions } from './options';
+
+/** How long requests avoid a failed broker. The others forward them meanwhile. */
+const AVOID_MS = 30_000;
+
+/** The configured id, and the random identity, which is empty below feature level 4. */
+export type ClusterName = Pick<DescribeClusterResponse, 'clusterId' | 'clusterIdentity'>;
+
+interface Listener {
+  warn(context: string, error: WeirlogError): void;
+  forgot(address: string): void;
+}
+
+/** A cluster that gains an identity was upgraded. */
+const isSame = (known: ClusterName, found: ClusterName) =>
+  known.clusterId === found.clusterId && ['', found.clusterIdentity].includes(known.clusterIdentity);
+
+/**
+ * Knows which addresses lead to the client's cluster. The given addresses define that cluster.
+ *
+ * | Another cluster answers at | The client |
+ * |---|---|
+ * | a learned address | avoids the address, and warns once |
+ * | a given address | follows it with a warning, and forgets what it has learned |
+ * | a given address, with `sameCluster` | reports `CLUSTER_MISMATCH` |
+ */
+export class Addresses {
+  /** Counts the changes of the cluster. */
+  generation = 0;
+  #cluster?: ClusterName;
+  #known = new Map<string, { failedAt: number; foreign: boolean }>();
+
+  constructor(
+    private readonly given: string[],
+    private readonly options: Pick<ClientOptions, 'bootstrapOnly' | 'sameCluster'>,
+    private readonly listener: Listener,
+  ) {
+    this.#keep([]);
+  }
+
+  get count(): number {
+    return this.#known.size;
+  }
+
+  isGiven(address: string): boolean {
+    return this.given.includes(address);
+  }
+
+  isUsable(address: string, now: number): boolean {
+    return (this.#known.get(address)?.failedAt ?? Infinity) < now - AVOID_MS;
+  }
+
+  /** Returns the preferred address if it is usable, or else the one whose last failure is the oldest. */
+  choose(prefer: string, now: number): string {
+    if (this.isUsable(prefer, now)) return prefer;
+    return [...this.#known]
+      .filter(([address, { foreign }]) => !foreign || this.isUsable(address, now))
+      .reduce((best, next) => (next[1].failedAt < best[1].failedAt ? next : best))[0];
+  }
+
+  failed(address: string, now: number): void {
+    const state = this.#known.get(address);
+    if (state) state.failedAt = now;
+  }
+
+  /** Returns the cluster that must answer at this address, unless any may. */
+  expectedAt(address: string): ClusterName | undefined {
+    return this.options.sameCluster || !this.isGiven(address) ? this.#cluster : undefined;
+  }
+
+  /** Takes the description that came from this address. Throws if it is that of a wrong cluster. */
+  learn(address: string, { clusterId, clusterIdentity, brokers }: DescribeClusterResponse): void {
+    const found = { clusterId, clusterIdentity };
+    if (this.#cluster && !isSame(this.#cluster, found)) {
+      if (this.expectedAt(address)) throw this.mismatch(address);
+      this.#follow(address, found);
+    }
+    if (this.isGiven(address)) this.#cluster = found;
+    if (!this.options.bootstrapOnly) this.#keep(brokers.map((broker) => broker.address).filter(Boolean));
+    const state = this.#known.get(address);
+    if (state) state.foreign = false;
+  }
+
+  /** Notes that another cluster answers at this address, and returns the attempt's error. */
+  mismatch(address: string): WeirlogError {
+    const message = `${address} leads to another cluster`;
+    if (this.isGiven(address)) {
+      return this.options.sameCluster
+        ? failure('CLUSTER_MISMATCH', `${message} than before, which sameCluster forbids`)
+        : failure('CLUSTER_MISMATCH', `${message} than before`, { retryAfterMs: 0 });
+    }
+    const state = this.#known.get(address);
+    if (state && !state.foreign) {
+      state.foreign = true;
+      const warning = failure('CLUSTER_MISMATCH', `${message}: if that lasts, set bootstrapOnly`);
+      this.listener.warn('the client avoids an advertised address', warning);
+    }
+    return failure('UNREACHABLE', `the advertised address ${message}`);
+  }
+
+  #follow(address: string, { clusterId }: ClusterName): void {
+    const warning = failure('CLUSTER_MISMATCH', `${address} now leads to a new cluster, '${clusterId}'`);
+    this.listener.warn('the client changes its cluster, since sameCluster is not set', warning);
+    this.generation++;
+    this.#keep([]);
+    for (const other of this.given) {
+      if (other !== address) this.listener.forgot(other);
+    }
+  }
+
+  #keep(learned: string[]): void {
+    const before = this.#known;
+    this.#known = new Map([...this.given, ...learned]
+      .map((address) => [address, before.get(address) ?? { failedAt: -Infinity, foreign: false }]));
+    for (const address of before.keys()) {
+      if (!this.#known.has(address)) this.listener.forgot(address);
+    }
+  }
+}
