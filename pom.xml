@@ -61,6 +61,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The one that Micrometer asks for. -->
     <prometheus.version>1.7.0</prometheus.version>
+    <opentelemetry.version>1.66.0</opentelemetry.version>
     <re2j.version>1.8</re2j.version>
     <jose4j.version>0.9.6</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -161,6 +162,7 @@
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
@@ -345,6 +347,7 @@
                     <group>com.google.protobuf</group>
                     <group>io.grpc</group>
                     <group>io.netty</group>
+                    <group>io.opentelemetry</group>
                     <group>io.weirlog</group>
                     <group>org.apache.kafka</group>
                     <group>org.apache.ratis</group>

@@ -23,6 +23,8 @@
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.63.1</common-protos.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <micrometer.version>1.17.2</micrometer.version>
+    <opentelemetry.version>1.66.0</opentelemetry.version>
     <zstd-jni.version>1.5.7-6</zstd-jni.version>
     <lz4-java.version>1.10.2</lz4-java.version>
     <snappy-java.version>1.1.10.8</snappy-java.version>
@@ -56,6 +58,8 @@
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4-java.version}</version></dependency>
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy-java.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><optional>true</optional></dependency>
+    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>${opentelemetry.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
   </dependencies>

@@ -1,5 +1,6 @@
 package io.weirlog.cli;
 
+import static io.weirlog.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -88,7 +90,7 @@ class ClientGuideTest {
                     listens(client);
                 }
                 assertEquals(6, seen.size());
-                processes(client);
+                processesUntilClosed(node);
                 assertEquals(8, seen.size());
                 plugsIn(client);
                 writesAllOrNothing(client);
@@ -296,18 +298,20 @@ class ClientGuideTest {
         }
     }
 
-    private void waitUntilTheProgramEnds() {
-        until(8);
-        while (running()) {
-            Thread.onSpinWait();
+    private void processesUntilClosed(TestNode node) {
+        CompletableFuture<Void> program;
+        try (var client = WeirlogClient.connect(node.clientAddress())) {
+            program = CompletableFuture.runAsync(() -> processes(client), Thread.ofPlatform()::start);
+            await(() -> seen.size() == 8);
         }
+        program.join();
     }
 
     private void processes(WeirlogClient client) {
         var options = GroupOptions.builder("mailing").topic("orders").build();
         try (var processor = client.process(options, (records, consumer) -> records.forEach(record -> mail(record)))) {
-            waitUntilTheProgramEnds();
-            System.out.println("failed: " + processor.ended().isCompletedExceptionally());
+            Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+            processor.ended().join(); // Throws if the handler has failed.
         }
     }
 }

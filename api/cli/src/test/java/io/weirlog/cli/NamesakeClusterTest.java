@@ -20,6 +20,7 @@ import io.weirlog.server.fixture.TestCluster;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.node.Node;
 import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ProducerServiceGrpc;
@@ -71,6 +72,7 @@ class NamesakeClusterTest {
             var older = NettyServerBuilder.forAddress(new InetSocketAddress(ADVERTISED, port))
                     .addService(new ProducerServiceGrpc.ProducerServiceImplBase() {})
                     .addService(new ConsumerServiceGrpc.ConsumerServiceImplBase() {})
+                    .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {})
                     .addService(new AdminServiceGrpc.AdminServiceImplBase() {})
                     .intercept(new WithoutIdentity(calls))
                     .build()

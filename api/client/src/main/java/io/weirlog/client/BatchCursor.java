@@ -36,6 +36,7 @@ final class BatchCursor implements AutoCloseable {
         var bytes = framed.payload() instanceof ReceivedPayload received ? received.buffer() : ByteBuffer.allocate(0);
         this.batches = new CheckedBatches(bytes, message.getBaseOffset(), message.getNextOffset());
         reading.began();
+        reading.highWatermark(message.getHighWatermark());
     }
 
     PartitionReading reading() {

@@ -8,6 +8,7 @@ import java.util.Optional;
 ///
 /// @param bootstrap brokers to ask first; never empty
 /// @param bootstrapOnly whether the addresses that brokers advertise stay unused
+/// @param sameCluster whether another cluster is refused even at a bootstrap address
 /// @param metadataMaxAge how often to look for partitions that were added
 /// @param maxMessageBytes the largest message taken from a broker
 /// @param tls absent for plaintext connections
@@ -15,9 +16,11 @@ import java.util.Optional;
 record ClientConfig(
         List<Address> bootstrap,
         boolean bootstrapOnly,
+        boolean sameCluster,
         String clientId,
         Duration requestTimeout,
         Duration metadataMaxAge,
         int maxMessageBytes,
         Optional<SecureChannels> tls,
-        Optional<ClientLogin> login) {}
+        Optional<ClientLogin> login,
+        Tracing tracing) {}

@@ -8,8 +8,8 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
 import io.weirlog.v1.PasswordMechanism;
+import io.weirlog.v1.Problem;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -20,9 +20,24 @@ import java.util.function.Supplier;
 record ClientLogin(Supplier<ClientInterceptor> perChannel) {
     static final Metadata.Key<String> HEADER = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    /// The metadata key of a call that was not sent because the token function failed.
+    static final String MISSING_KEY = "token_missing";
+
+    private static final String NO_TOKEN = "there is no token to send";
+
+    /// Returns whether the token function has failed. A status from a broker never has a cause.
+    static boolean isMissing(Throwable failure) {
+        var status = Status.fromThrowable(failure);
+        return status.getCause() != null && NO_TOKEN.equals(status.getDescription());
+    }
+
+    static boolean isMissing(Problem problem) {
+        return problem.containsMetadata(MISSING_KEY);
+    }
+
     static ClientLogin token(String token) {
-        var headers = headers(checked(token));
-        return new ClientLogin(() -> MetadataUtils.newAttachHeadersInterceptor(headers));
+        var fixed = checked(token);
+        return token(() -> fixed);
     }
 
     /// Creates a login that gets the token from `source` for each call, because it may have been renewed.
@@ -72,10 +87,8 @@ record ClientLogin(Supplier<ClientInterceptor> perChannel) {
             Metadata headers;
             try {
                 headers = headers(checked(source.get()));
-            } catch (RuntimeException e) {
-                applier.fail(Status.UNAUTHENTICATED
-                        .withDescription("there is no token to send")
-                        .withCause(e));
+            } catch (Exception e) {
+                applier.fail(Status.UNAUTHENTICATED.withDescription(NO_TOKEN).withCause(e));
                 return;
             }
             applier.apply(headers);

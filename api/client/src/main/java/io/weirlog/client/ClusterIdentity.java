@@ -1,135 +1,111 @@
 package io.weirlog.client;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.weirlog.v1.ErrorReason;
-import io.weirlog.wire.Framed;
-import io.weirlog.wire.Problems;
-import java.net.ConnectException;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import io.weirlog.v1.DescribeClusterResponse;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps calls away from another cluster whose brokers advertise the same names. Thread-safe.
+/// Remembers which cluster the client has met. [ClusterGuard] keeps calls away from others. Thread-safe.
 ///
-/// The bootstrap addresses define the cluster, so a client follows a new cluster that replaces the old one there. A
-/// learned address with another identity fails like an unreachable one, and other brokers forward its requests.
+/// The bootstrap addresses define the cluster, so a client follows a new cluster that replaces the old one there,
+/// unless it is pinned. A cluster has a configured id, and from feature level 4 on also a random identity.
 final class ClusterIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
-    private static final Metadata.Key<String> HEADER =
-            Metadata.Key.of("weirlog-cluster-identity", Metadata.ASCII_STRING_MARSHALLER);
 
+    private final boolean pinned;
     private final AvoidedAddresses foreign = new AvoidedAddresses();
+    private volatile Cluster known = new Cluster("", "");
+    /// The last identity that was not empty. A broker that learns the feature level late reports none.
+    private String lastIdentity = "";
+    private volatile int generation;
+    private volatile CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
 
-    /// Null until a bootstrap address has answered, and below feature level 4.
-    private volatile @Nullable String identity;
+    /// Either part is empty while it is unknown.
+    record Cluster(String id, String identity) {
+        static Cluster of(DescribeClusterResponse answer) {
+            return new Cluster(answer.getClusterId(), answer.getClusterIdentity());
+        }
+
+        /// A cluster that has gained an identity by an upgrade still matches.
+        boolean matches(Cluster found) {
+            return identity.isEmpty() ? id.isEmpty() || id.equals(found.id) : identity.equals(found.identity);
+        }
+    }
+
+    ClusterIdentity(boolean pinned) {
+        this.pinned = pinned;
+    }
+
+    boolean isPinned() {
+        return pinned;
+    }
+
+    Cluster known() {
+        return known;
+    }
+
+    /// Returns a key that also changes when a cluster is replaced by one with the same id.
+    String incarnation(String clusterId) {
+        return clusterId.isEmpty() ? "" : clusterId + "/" + generation;
+    }
+
+    /// Registers a description that is in flight to a bootstrap address. The caller completes the result.
+    CompletableFuture<Void> beginLookup() {
+        var begun = new CompletableFuture<Void>();
+        lookup = begun;
+        return begun;
+    }
+
+    /// Delays the task until the first description has arrived, because a redirect can overtake it.
+    void whenKnown(Runnable task) {
+        if (known.id().isEmpty() && known.identity().isEmpty()) {
+            var unused = lookup.thenRun(task);
+        } else {
+            task.run();
+        }
+    }
+
+    /// Adopts the cluster at a bootstrap address, unless the client is pinned to another one.
+    synchronized void learn(Address address, Cluster found) {
+        if (pinned && !known.matches(found)) {
+            return;
+        }
+        var isReplaced = differ(lastIdentity, found.identity());
+        if (isReplaced || differ(known.id(), found.id())) {
+            LOG.warn("{} now leads to another cluster, which this client follows: sameCluster forbids that", address);
+        }
+        if (isReplaced) {
+            generation++;
+        }
+        if (!found.identity().isEmpty()) {
+            lastIdentity = found.identity();
+        }
+        var next = found.id().isEmpty() && !isReplaced ? new Cluster(known.id(), found.identity()) : found;
+        if (!next.equals(known)) {
+            known = next;
+            // The brokers of a cluster that has replaced the old one looked foreign until now.
+            foreign.clear();
+        }
+    }
+
+    private static boolean differ(String one, String other) {
+        return !one.isEmpty() && !other.isEmpty() && !one.equals(other);
+    }
 
     /// Returns whether the address has recently led to another cluster.
     boolean isForeign(Address address) {
         return !foreign.isWorthTrying(address, System.nanoTime());
     }
 
-    ClientInterceptor interceptor(Address address, boolean isBootstrap) {
-        return new ClientInterceptor() {
-            @Override
-            public <Q, R> ClientCall<Q, R> interceptCall(
-                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-                    @Override
-                    public void start(Listener<R> listener, Metadata headers) {
-                        var expected = identity;
-                        if (isBootstrap) {
-                            super.start(new Learning<>(listener), headers);
-                        } else if (expected == null) {
-                            super.start(listener, headers);
-                        } else {
-                            headers.put(HEADER, expected);
-                            super.start(new Checking<>(listener, this, address, expected), headers);
-                        }
-                    }
-                };
-            }
-        };
+    void matched(Address address) {
+        foreign.reached(address);
     }
 
-    private final class Learning<R> extends SimpleForwardingClientCallListener<R> {
-        Learning(ClientCall.Listener<R> listener) {
-            super(listener);
-        }
-
-        @Override
-        public void onHeaders(Metadata headers) {
-            var found = headers.get(HEADER);
-            if (!Objects.equals(found, identity)) {
-                identity = found;
-                // The brokers of a cluster that has replaced the old one looked foreign until now.
-                foreign.clear();
-            }
-            super.onHeaders(headers);
-        }
-    }
-
-    /// Checks the response too, because brokers before 0.4.0 ignore the request's header.
-    private final class Checking<R> extends SimpleForwardingClientCallListener<R> {
-        private final ClientCall<?, R> call;
-        private final Address address;
-        private final String expected;
-        private boolean differs;
-
-        Checking(ClientCall.Listener<R> listener, ClientCall<?, R> call, Address address, String expected) {
-            super(listener);
-            this.call = call;
-            this.address = address;
-            this.expected = expected;
-        }
-
-        @Override
-        public void onHeaders(Metadata headers) {
-            differs = !expected.equals(headers.get(HEADER));
-            if (differs) {
-                call.cancel("another cluster", null);
-            } else {
-                foreign.reached(address);
-                super.onHeaders(headers);
-            }
-        }
-
-        @Override
-        public void onMessage(R message) {
-            if (!differs) {
-                super.onMessage(message);
-            } else if (message instanceof Framed<?> framed) {
-                framed.close();
-            }
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            boolean refused = status.getCode() == Status.Code.FAILED_PRECONDITION
-                    && Problems.fromThrowable(status.asRuntimeException(trailers))
-                                    .getReason()
-                            == ErrorReason.ERROR_REASON_CLUSTER_MISMATCH;
-            if (!differs && !refused) {
-                super.onClose(status, trailers);
-                return;
-            }
-            if (expected.equals(identity) && !isForeign(address)) {
-                foreign.failed(address, System.nanoTime());
-                LOG.warn(
-                        "the advertised address {} leads to another cluster: if that lasts, set bootstrapOnly",
-                        address);
-            }
-            // The cause tells the retries that the call has not reached this client's cluster.
-            var cause = new ConnectException("it leads to another cluster");
-            super.onClose(Status.UNAVAILABLE.withDescription("wrong address").withCause(cause), new Metadata());
+    /// Avoids a learned address for a while, unless the expectation that it failed is out of date.
+    synchronized void mismatched(Address address, Cluster expected) {
+        if (expected.matches(known) && !isForeign(address)) {
+            foreign.failed(address, System.nanoTime());
+            LOG.warn("the advertised address {} leads to another cluster: if that lasts, set bootstrapOnly", address);
         }
     }
 }

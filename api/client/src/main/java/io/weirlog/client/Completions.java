@@ -8,23 +8,38 @@ import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Completes each batch once: frees its memory and runs its callbacks. Only the sender thread uses it.
 final class Completions {
     private final ProducerOptions options;
     private final RecordAccumulator accumulator;
+    private final Counters counters;
     /// The time at which the current batch's callbacks started; empty if none are running.
     private volatile OptionalLong callingNanos = OptionalLong.empty();
 
-    Completions(ProducerOptions options, RecordAccumulator accumulator) {
+    /// The token function's failure, until a broker is reached or fails for another reason.
+    private Optional<Problem> missingToken = Optional.empty();
+
+    Completions(ProducerOptions options, RecordAccumulator accumulator, Counters counters) {
+        this.counters = counters;
         this.options = options;
         this.accumulator = accumulator;
+    }
+
+    void attemptFailed(Problem problem) {
+        missingToken = Optional.of(problem).filter(ClientLogin::isMissing);
+    }
+
+    void connected() {
+        missingToken = Optional.empty();
     }
 
     void succeed(ProducerBatch batch, BatchReceipt receipt) {
         if (!batch.isCompleted()) {
             accumulator.completed(batch);
+            counters.recordsSent.add(batch.recordCount());
             call(() -> batch.succeed(receipt));
         }
     }
@@ -32,6 +47,7 @@ final class Completions {
     void fail(ProducerBatch batch, Problem problem, AppendOutcome outcome) {
         if (!batch.isCompleted()) {
             accumulator.completed(batch);
+            counters.failures.add(batch.recordCount());
             call(() -> batch.fail(WeirlogException.append(problem, outcome)));
         }
     }
@@ -81,7 +97,7 @@ final class Completions {
                 "not acknowledged by " + batch.partition() + " within the delivery timeout of " + timeoutMillis
                         + " ms; sent " + batch.attempts() + " times",
                 Map.of("timeout_millis", Long.toString(timeoutMillis)));
-        fail(batch, problem, outcome);
+        fail(batch, missingToken.orElse(problem), outcome);
     }
 
     void failOvertaken(ProducerBatch batch) {

@@ -39,17 +39,27 @@ final class Connections implements AutoCloseable {
 
     private final ConcurrentMap<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final AvoidedAddresses avoided = new AvoidedAddresses();
-    private final ClusterIdentity identity = new ClusterIdentity();
+    private final ClusterIdentity identity;
+    private final Counters counters = new Counters();
     private final KnownBrokers brokers;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     Connections(ClientConfig config) {
         this.config = config;
+        this.identity = new ClusterIdentity(config.sameCluster());
         this.brokers = new KnownBrokers(config.bootstrap());
     }
 
     ClientConfig config() {
         return config;
+    }
+
+    ClusterIdentity cluster() {
+        return identity;
+    }
+
+    Counters counters() {
+        return counters;
     }
 
     /// Returns the broker to use for requests that any broker can serve.
@@ -94,7 +104,8 @@ final class Connections implements AutoCloseable {
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .userAgent("weirlog-java")
                 .intercept(new EndedCallGuard())
-                .intercept(identity.interceptor(address, config.bootstrap().contains(address)))
+                .intercept(
+                        new ClusterGuard(identity, address, config.bootstrap().contains(address)))
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(name()))
                 .maxInboundMessageSize(config.maxMessageBytes())
                 .flowControlWindow(ConnectionWindow.BYTES_MIN)

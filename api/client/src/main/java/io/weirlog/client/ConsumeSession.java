@@ -241,6 +241,10 @@ final class ConsumeSession implements ReconnectingStream.Owner, PartitionReader.
         credit.done(records, bytes);
     }
 
+    void shareBuffer(int streams) {
+        credit.share(options.bufferRecords(), options.bufferBytes(), streams);
+    }
+
     void replenish() {
         life.replenish(credit);
     }

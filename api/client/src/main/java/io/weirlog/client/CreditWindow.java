@@ -32,6 +32,11 @@ final class CreditWindow {
         bytes = newBytes;
     }
 
+    /// Resizes the window to one of so many equal shares of a buffer.
+    void share(long allRecords, long allBytes, long shares) {
+        resize(Math.max(1, allRecords / shares), Math.max(1, allBytes / shares));
+    }
+
     /// Records that a message which used this much credit has been consumed.
     void done(long takenRecords, long takenBytes) {
         returnedRecords += takenRecords;

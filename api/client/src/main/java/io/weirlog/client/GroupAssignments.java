@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -36,6 +37,8 @@ final class GroupAssignments {
     private final Map<Integer, Owned> owned = new LinkedHashMap<>();
     private final Map<PartitionRef, Owned> byPartition = new HashMap<>();
     private final Set<PartitionRef> lost = new LinkedHashSet<>();
+    /// The end of the returned records that were not committed when their partition was lost.
+    private final Map<PartitionRef, Long> uncommitted = new HashMap<>();
     /// The partitions that were paused when the stream ended. The next stream, for the same member, pauses them again.
     private final Set<PartitionRef> paused = new HashSet<>();
     /// The deadline for releasing all partitions; present while the member is leaving this stream.
@@ -134,6 +137,10 @@ final class GroupAssignments {
         return leavingUntilNanos.isPresent() && owned.isEmpty();
     }
 
+    boolean isEmpty() {
+        return owned.isEmpty();
+    }
+
     boolean isLeaving() {
         return leavingUntilNanos.isPresent();
     }
@@ -141,8 +148,15 @@ final class GroupAssignments {
     private void lose(int assignment, Owned one) {
         if (one.told) {
             lost.add(one.reading.partition());
+            noteUncommitted(one);
         }
         remove(assignment);
+    }
+
+    private void noteUncommitted(Owned one) {
+        if (Math.min(one.reading.returnedEnd(), one.reading.position()) > one.handledOffset) {
+            uncommitted.put(one.reading.partition(), one.reading.returnedEnd());
+        }
     }
 
     private void remove(int assignment) {
@@ -199,6 +213,10 @@ final class GroupAssignments {
     }
 
     void letGo(Collection<Integer> assignments) {
+        if (isLeaving()) {
+            // The broker stops, so the group has not asked for these partitions.
+            assignments.stream().map(owned::get).filter(Objects::nonNull).forEach(this::noteUncommitted);
+        }
         assignments.forEach(this::remove);
     }
 
@@ -210,6 +228,18 @@ final class GroupAssignments {
     /// Returns whether this partition has an unreported loss, even if it has been reassigned since.
     boolean hasLost(PartitionRef partition) {
         return lost.contains(partition);
+    }
+
+    /// Returns, once, the lost partitions with returned records that no commit can cover, as they were not read again.
+    Set<PartitionRef> takeUncommittable() {
+        uncommitted
+                .entrySet()
+                .removeIf(end -> reading(end.getKey())
+                        .filter(again -> again.position() >= end.getValue())
+                        .isPresent());
+        var partitions = Set.copyOf(uncommitted.keySet());
+        uncommitted.clear();
+        return partitions;
     }
 
     boolean isRevoking(int assignment) {

@@ -29,6 +29,7 @@ final class GroupCommitter {
     private final GroupOptions options;
     private final GroupSession session;
     private final GroupAssignments assignments;
+    private final LastPoll lastPoll;
     private final Duration timeout;
     private long autoCommitNanos = System.nanoTime();
     private boolean abandoned;
@@ -40,7 +41,8 @@ final class GroupCommitter {
     private volatile boolean begunFailed;
 
     /// @param timeout how long a commit is waited for
-    GroupCommitter(GroupOptions options, GroupSession session, Duration timeout) {
+    GroupCommitter(GroupOptions options, GroupSession session, LastPoll lastPoll, Duration timeout) {
+        this.lastPoll = lastPoll;
         this.options = options;
         this.session = session;
         this.assignments = session.assignments();
@@ -105,7 +107,7 @@ final class GroupCommitter {
     /// Marks the polled records as processed, unless another thread is closing the consumer.
     void confirm() {
         if (!orphaned) {
-            assignments.confirm();
+            lastPoll.confirm();
         }
     }
 
@@ -116,6 +118,17 @@ final class GroupCommitter {
             return CompletableFuture.failedFuture(WeirlogException.of(GroupCommits.notOwned("partitions were lost")));
         }
         return commit(uncommitted(partition -> true));
+    }
+
+    /// Like [#reached], but fails once if the program commits by hand and returned records were lost uncommitted.
+    CompletableFuture<Void> requested() {
+        var missed = assignments.takeUncommittable();
+        var commit = reached();
+        if (missed.isEmpty() || options.autoCommitInterval().isPresent()) {
+            return commit;
+        }
+        var failure = WeirlogException.of(GroupCommits.notOwned(missed + " were lost with uncommitted records"));
+        return commit.thenCompose(nothing -> CompletableFuture.failedFuture(failure));
     }
 
     private List<CommitPosition> uncommitted(Predicate<PartitionRef> partitions) {
@@ -154,6 +167,7 @@ final class GroupCommitter {
             positions.add(position.build());
             done.put(entry.getKey(), epoch);
         }
+        offsets.forEach((partition, position) -> lastPoll.committed(partition, position.nextOffset()));
         done.forEach((partition, epoch) -> assignments.confirm(
                 partition, Objects.requireNonNull(offsets.get(partition)).nextOffset(), epoch));
         assignments.forgetCommits();

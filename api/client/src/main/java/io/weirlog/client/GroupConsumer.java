@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 ///     }
 /// }
 /// ```
-/// The records of a poll count as processed when the next poll begins, and automatic commits cover only processed
-/// records. A crash therefore skips nothing, but the records after the last commit are delivered again. Calling
-/// [#close] on the polling thread also marks the last poll's records as processed. Calling it on another thread, such
-/// as a shutdown hook, does not, so the partition's next owner receives them again.
+/// The records of a poll count as processed when the next poll begins, or when the polling thread calls [#close]. If a
+/// loop over the returned list was left early, only the records that it finished count, and the others are delivered
+/// again. The consumer cannot see loops over copies or on other threads: use [WeirlogClient#process] for those.
+/// Closing on another thread, such as a shutdown hook, leaves the whole last poll to the partition's next owner.
 ///
 /// The membership lasts as long as the stream to the broker, even without polls. However, a poll must release a revoked
 /// partition within the rebalance timeout. If the broker fails, the consumer rejoins through another one.
@@ -30,7 +30,8 @@ public interface GroupConsumer extends Consumer {
     @Override
     List<ConsumerRecord> poll(Duration timeout);
 
-    /// Commits the offsets of all records that polls have returned from the assigned partitions.
+    /// Commits the offsets of all records that polls have returned from the assigned partitions. During or after an
+    /// unfinished loop over the last poll, it omits the records that the loop has not reached.
     ///
     /// @throws WeirlogException with a reason such as `PARTITION_NOT_OWNED` if partitions were lost; their new
     ///     owners start at the previous commit

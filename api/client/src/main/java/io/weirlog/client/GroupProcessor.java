@@ -1,7 +1,7 @@
 package io.weirlog.client;
 
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +53,7 @@ public final class GroupProcessor implements AutoCloseable {
     }
 
     private void step() throws Exception {
-        List<ConsumerRecord> records;
+        PolledRecords records;
         try {
             records = consumer.poll(POLL);
         } catch (WeirlogException e) {
@@ -64,19 +64,21 @@ public final class GroupProcessor implements AutoCloseable {
             return;
         }
         if (!records.isEmpty()) {
+            var starts = records.firstOffsets(0); // The handler may change the list.
             try {
                 handler.handle(records, consumer);
             } catch (Exception | Error e) {
-                giveBack(records);
+                records.endSpan(e);
+                giveBack(starts);
                 throw e;
             }
         }
     }
 
     /// Rewinds to the failed records, so that only the records processed before them are committed.
-    private void giveBack(List<ConsumerRecord> records) {
+    private void giveBack(Map<PartitionRef, Long> starts) {
         try {
-            consumer.giveBack(records);
+            consumer.giveBack(starts);
         } catch (RuntimeException e) {
             LOG.warn("nothing is committed: {}", e.getMessage());
             consumer.abandon();
@@ -93,17 +95,25 @@ public final class GroupProcessor implements AutoCloseable {
     /// wait.
     @Override
     public void close() {
+        close(CLOSE_TIMEOUT);
+    }
+
+    void stop() {
         closing = true;
+    }
+
+    void close(Duration timeout) {
+        stop();
         if (Thread.currentThread().equals(thread)) {
             return;
         }
         try {
-            ended.get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            ended.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             // ended() reports the failure.
             LOG.debug("ended before it was closed", e);
         } catch (TimeoutException e) {
-            LOG.warn("the handler has not returned for {} s", CLOSE_TIMEOUT.toSeconds());
+            LOG.warn("the handler has not returned for {} s", timeout.toSeconds());
             thread.interrupt();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

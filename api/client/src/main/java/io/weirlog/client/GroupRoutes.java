@@ -194,8 +194,8 @@ final class GroupRoutes {
         // Sources that have no stream yet count too, because credit that was granted cannot be withdrawn.
         var sources = routes.values().stream().flatMap(route -> route.source.stream());
         var count = Math.max(streams.size(), sources.distinct().count());
-        streams.forEach(stream -> stream.credit()
-                .resize(Math.max(1, options.bufferRecords() / count), Math.max(1, options.bufferBytes() / count)));
+        // The group's stream keeps the other half of the buffer.
+        streams.forEach(stream -> stream.credit().share(options.bufferRecords(), options.bufferBytes(), 2 * count));
     }
 
     /// A source keeps its stream while its partitions are paused, because some programs pause after each poll.

@@ -125,6 +125,7 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
     @Override
     public ConsumeInitial initial() {
         hasConnected = true;
+        shareBuffer();
         var group = GroupSubscription.newBuilder()
                 .setGroupId(options.groupId())
                 .addAllTopics(options.topics())
@@ -284,7 +285,15 @@ final class GroupSession implements ReconnectingStream.Owner, PartitionReader.So
         messages.done(records, bytes);
     }
 
+    /// Leaves half of the buffer to direct streams, unless the assigned partitions need none. A new stream therefore
+    /// begins with half, because credit cannot be withdrawn.
+    private void shareBuffer() {
+        var isAlone = calls.connections().config().bootstrapOnly() || (routes.isEmpty() && !assignments.isEmpty());
+        credit.share(options.bufferRecords(), options.bufferBytes(), isAlone ? 1 : 2);
+    }
+
     void replenish() {
+        shareBuffer();
         life.replenish(credit);
     }
 

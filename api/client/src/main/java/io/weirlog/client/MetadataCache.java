@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// The topics in use: their partition counts and leaders. Thread-safe.
 ///
@@ -63,11 +64,14 @@ final class MetadataCache {
     /// @throws WeirlogException `UNKNOWN_TOPIC` if the topic does not exist, or another reason if no broker
     ///     responds in time
     TopicMetadata topic(String topic, Duration timeout) throws InterruptedException {
-        var known = topics.get(topic);
-        if (known != null && (doubted.isEmpty() || !doubted.contains(topic))) {
-            return known;
-        }
-        return fresh(topic, timeout);
+        var known = current(topic);
+        return known != null ? known : fresh(topic, timeout);
+    }
+
+    /// Returns the cached topic unless it is in doubt. Allocates nothing, because each send calls it.
+    @Nullable
+    TopicMetadata current(String topic) {
+        return doubted.isEmpty() || !doubted.contains(topic) ? topics.get(topic) : null;
     }
 
     /// Starts a background lookup that fills the cache.
@@ -106,7 +110,7 @@ final class MetadataCache {
             var remaining = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
             WeirlogException failure;
             try {
-                var answer = calls.call(ClusterServiceGrpc.getDescribeClusterMethod(), request(topic), remaining);
+                var answer = calls.lookUp(ClusterServiceGrpc.getDescribeClusterMethod(), request(topic), remaining);
                 if (take(answer, List.of(topic))) {
                     return Optional.ofNullable(topics.get(topic)).orElseThrow(() -> unknown(topic));
                 }
@@ -124,6 +128,7 @@ final class MetadataCache {
                 throw failure;
             }
             calls.connections().pause(delayMillis);
+            calls.connections().counters().retries.increment();
         }
     }
 
@@ -173,12 +178,13 @@ final class MetadataCache {
     /// Caches the returned topics, and evicts requested ones that are missing. Returns false, and ignores the response,
     /// if it is older than metadata seen before.
     private boolean take(DescribeClusterResponse answer, Collection<String> names) {
-        if (!answer.getClusterId().equals(clusterId)) {
+        var answering = calls.connections().cluster().incarnation(answer.getClusterId());
+        if (!answering.equals(clusterId)) {
             if (!clusterId.isEmpty()) {
                 // A cluster recreated at the same addresses restarts its metadata index.
                 seen.begin(answer.getMetadataIndex());
             }
-            clusterId = answer.getClusterId();
+            clusterId = answering;
         }
         if (!seen.takes(answer.getMetadataIndex(), System.nanoTime())) {
             return false;

@@ -142,6 +142,14 @@ final class PartitionReader {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    long lag() {
+        var lag = 0L;
+        for (var reading : source.readings()) {
+            lag += reading.lag();
+        }
+        return lag;
+    }
+
     OptionalLong position(PartitionRef partition) {
         return source.reading(partition)
                 .filter(reading -> !reading.isStartUnknown())

@@ -29,6 +29,11 @@ final class PartitionReading {
     /// The seek id that a batch must carry to be accepted.
     private long seekId;
 
+    /// One past the last record that a poll has returned.
+    private long returnedEnd;
+    /// The high watermark of the last batch.
+    private long highWatermark;
+
     private long lastSeekId;
     /// Whether the position was reached by reading. If so, a broker that reports it as beyond the end is lagging.
     private boolean reached;
@@ -205,16 +210,29 @@ final class PartitionReading {
     }
 
     void returned(long offset, OptionalInt leaderEpoch) {
-        position = offset + 1;
-        reached = true;
-        lastLeaderEpoch = leaderEpoch;
+        returnedEnd = offset + 1;
+        passed(returnedEnd, leaderEpoch);
+    }
+
+    long returnedEnd() {
+        return returnedEnd;
+    }
+
+    void highWatermark(long offset) {
+        highWatermark = offset;
+    }
+
+    long lag() {
+        return atEnd ? 0 : Math.max(0, highWatermark - position);
     }
 
     /// Advances past a batch that was fully read or skipped, and keeps its leader epoch. A skipped batch may start a
     /// new epoch, and with the older epoch brokers would report the position as truncated.
     void passed(long nextOffset, OptionalInt leaderEpoch) {
         if (nextOffset > position) {
-            returned(nextOffset - 1, leaderEpoch);
+            position = nextOffset;
+            reached = true;
+            lastLeaderEpoch = leaderEpoch;
         }
     }
 

@@ -139,6 +139,9 @@ final class ProduceRoutes {
         if (failed != null && nowNanos - failed.notBeforeNanos() < 0) {
             return;
         }
+        if (failed != null) {
+            connections.counters().retries.increment();
+        }
         var stream = new ProduceStream(address, connections.channel(address), listener, mailbox);
         streams.put(address, stream);
         stream.open(
@@ -154,6 +157,9 @@ final class ProduceRoutes {
         var remainingNanos = batch.createdNanos() + options.deliveryTimeout().toNanos() - nowNanos;
         var requestNanos = options.requestTimeout().toNanos();
         var timeoutNanos = Math.max(TimeUnit.MILLISECONDS.toNanos(1), Math.min(requestNanos, remainingNanos));
+        if (batch.attempts() > 0) {
+            connections.counters().retries.increment();
+        }
         batch.attempted(nowNanos, route.topic(), nowNanos + timeoutNanos + ANSWER_SLACK_NANOS);
         lane.stream(route.stream());
         var append = ProduceAppend.newBuilder()

@@ -17,6 +17,7 @@ final class ProducerIdentities implements IdentitySource {
 
     private final UnaryCalls calls;
     private final Consumer<Runnable> mailbox;
+    private final Consumer<Problem> onFailure;
     private Optional<ProducerIdentity> newest = Optional.empty();
     private String clusterId = "";
     /// Counts changes of the cluster id, so that responses from an earlier cluster are ignored.
@@ -28,7 +29,9 @@ final class ProducerIdentities implements IdentitySource {
     private Optional<Problem> refusal = Optional.empty();
 
     /// @param mailbox runs tasks on the sender's thread
-    ProducerIdentities(UnaryCalls calls, Consumer<Runnable> mailbox) {
+    /// @param onFailure receives the problem of each failed request
+    ProducerIdentities(UnaryCalls calls, Consumer<Runnable> mailbox, Consumer<Problem> onFailure) {
+        this.onFailure = onFailure;
         this.calls = calls;
         this.mailbox = mailbox;
     }
@@ -46,7 +49,8 @@ final class ProducerIdentities implements IdentitySource {
     }
 
     @Override
-    public boolean meet(String answering) {
+    public boolean meet(String answeringId) {
+        var answering = calls.connections().cluster().incarnation(answeringId);
         if (answering.isEmpty()) {
             return false;
         }
@@ -111,6 +115,7 @@ final class ProducerIdentities implements IdentitySource {
     private void pause(Problem problem) {
         asking = false;
         attempts++;
+        onFailure.accept(problem);
         var jitter = ThreadLocalRandom.current().nextDouble();
         var decision = RetryPolicy.DEFAULT.repeatable(problem, attempts, Long.MAX_VALUE, jitter);
         // A timeout is not a refusal, so it must not fail the waiting batches.

@@ -50,8 +50,8 @@ public final class ProducerOptions {
         return settings.bufferBytes;
     }
 
-    /// Returns how long a send may block while waiting for buffer space or topic metadata. The limit applies to each
-    /// of these waits separately. The default is 30 s.
+    /// Returns how long a send may block while waiting for buffer space or topic metadata. The limit applies to
+    /// the whole call. The default is 30 s.
     public Duration maxBlock() {
         return settings.maxBlock;
     }

@@ -208,6 +208,10 @@ public final class Queues {
     }
 
     private void send(List<ProducerRecord> jobs, PutRequest.Builder request) {
+        AtomicWrites.observe(calls.connections(), jobs, traced -> callPut(traced, request));
+    }
+
+    private void callPut(List<ProducerRecord> jobs, PutRequest.Builder request) {
         var groups = QueueProtos.grouped(jobs);
         if (groups.size() > 1) {
             throw new IllegalArgumentException(
@@ -235,6 +239,7 @@ public final class Queues {
             var jobs = calls.call(QueueServiceGrpc.getTakeMethod(), request.build(), timeout.plusNanos(waitNanos))
                     .getJobsList();
             if (!jobs.isEmpty() || System.nanoTime() - deadlineNanos >= 0) {
+                calls.connections().counters().recordsReceived.add(jobs.size());
                 return jobs.stream().map(job -> new Job(queue, job)).toList();
             }
         }
@@ -263,9 +268,11 @@ public final class Queues {
         if (!result.records().isEmpty()) {
             var write = WriteRequest.newBuilder()
                     .setRequestId(ToProto.newRequestId())
-                    .addAllRecords(QueueProtos.grouped(result.records()))
                     .setReceipts(JobReceipts.newBuilder().setQueue(queue).addAllDone(receipts));
-            calls.call(TransactionServiceGrpc.getWriteMethod(), write.build(), timeout);
+            AtomicWrites.observe(calls.connections(), result.records(), traced -> {
+                write.addAllRecords(QueueProtos.grouped(traced));
+                calls.call(TransactionServiceGrpc.getWriteMethod(), write.build(), timeout);
+            });
             return;
         }
         var request = SettleRequest.newBuilder().setQueue(queue);

@@ -187,6 +187,9 @@ final class ReconnectingStream {
                 return false;
             }
         }
+        if (losses > 0) {
+            connections.counters().retries.increment();
+        }
         var address = broker.get();
         var opened = new ConsumeStream(address, connections.channel(address), owner.inbox());
         silenceNanosMax = shortestSilenceNanos();

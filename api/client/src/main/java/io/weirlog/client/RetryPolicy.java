@@ -182,6 +182,6 @@ record RetryPolicy(Backoff backoff) {
     }
 
     private static RetryAction ifAdvised(Problem problem) {
-        return problem.hasRetryDelay() ? RetryAction.WAIT : RetryAction.NONE;
+        return problem.hasRetryDelay() || ClientLogin.isMissing(problem) ? RetryAction.WAIT : RetryAction.NONE;
     }
 }

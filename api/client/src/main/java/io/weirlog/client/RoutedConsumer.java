@@ -104,6 +104,7 @@ final class RoutedConsumer implements Consumer {
             return home.poll(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
         }
         var all = streams();
+        all.forEach(StreamConsumer::endSpan);
         turn++;
         for (var i = 0; i < all.size(); i++) {
             var records = all.get(Math.floorMod(turn + i, all.size())).poll(Duration.ZERO);
@@ -143,7 +144,12 @@ final class RoutedConsumer implements Consumer {
                 back = true;
             }
         }
-        return goNearby() || back || !byLeader.isEmpty();
+        var moved = goNearby() || back || !byLeader.isEmpty();
+        if (moved) {
+            var all = streams();
+            all.forEach(stream -> stream.shareBuffer(all.size()));
+        }
+        return moved;
     }
 
     /// Moves partitions to followers that their leaders have named.

@@ -45,10 +45,13 @@ final class SecureChannels {
     }
 
     NettyChannelBuilder to(Address address) {
+        return TunedNegotiator.tls(address.channel(), context, this::reload).intercept(new EngineFallback());
+    }
+
+    private void reload() {
         if (keys.reload() instanceof TlsKeys.Reload.Failed failed) {
             LOG.warn("the TLS files have changed but cannot be used; keeping the old ones: {}", failed.message());
         }
-        return TunedNegotiator.tls(address.channel(), context).intercept(new EngineFallback());
     }
 
     /// Switches to the JDK's TLS engine if BoringSSL cannot connect, before the caller sees the error and reconnects.

@@ -60,11 +60,11 @@ final class Sender implements Runnable, ProduceStream.Listener {
         this.accumulator = accumulator;
         this.metadata = metadata;
         this.refresh = new MetadataRefresh(metadata, connections.config().metadataMaxAge(), this::post);
-        this.completions = new Completions(options, accumulator);
+        this.completions = new Completions(options, accumulator, connections.counters());
         this.routes = new ProduceRoutes(options, metadata, connections, this, this::post);
         this.retries = new BatchRetries(options, accumulator, metadata, refresh, routes, completions);
         this.identities = options.transactionalId().isEmpty()
-                ? new ProducerIdentities(new UnaryCalls(connections), this::post)
+                ? new ProducerIdentities(new UnaryCalls(connections), this::post, completions::attemptFailed)
                 : transaction;
         this.thread = new Thread(this, "weirlog-producer");
         this.thread.setDaemon(true);
@@ -273,6 +273,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
     @Override
     public void opened(ProduceStream stream, ProduceInitialized initialized) {
         routes.opened(stream, initialized);
+        completions.connected();
         accumulator.limitBatchBytes(stream.batchBytesMax());
         if (identities.meet(initialized.getClusterId())) {
             accumulator.lanes().forEach(lane -> lane.window().renounce());
@@ -312,6 +313,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var wasOpening = stream.phase() == ProduceStream.Phase.OPENING;
         LOG.debug("stream to {} ended: {}", stream.address(), problem.getMessage());
         routes.ended(stream, problem);
+        completions.attemptFailed(problem);
         stream.takeAll().forEach(batch -> retries.onUnknown(accumulator.lane(batch.partition()), batch, problem));
         var isFinal = wasOpening
                 && RetryPolicy.DEFAULT.repeatable(problem, 1, Long.MAX_VALUE, random()) instanceof RetryPolicy.Fail;

@@ -7,7 +7,6 @@ import io.weirlog.v1.Problem;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,12 +39,21 @@ final class StreamConsumer extends ReadingConsumer {
             Supplier<Address> broker,
             Runnable onArrival,
             java.util.function.Consumer<Consumer> onClosed) {
-        this(new ConsumeSession(options, connections, broker, onArrival), admin, options.maxPollRecords(), onClosed);
+        this(
+                new ConsumeSession(options, connections, broker, onArrival),
+                admin,
+                connections,
+                options.maxPollRecords(),
+                onClosed);
     }
 
     private StreamConsumer(
-            ConsumeSession session, Admin admin, int recordsMax, java.util.function.Consumer<Consumer> onClosed) {
-        super(new PartitionReader(session, admin, recordsMax));
+            ConsumeSession session,
+            Admin admin,
+            Connections connections,
+            int recordsMax,
+            java.util.function.Consumer<Consumer> onClosed) {
+        super(new PartitionReader(session, admin, recordsMax), connections, "");
         this.session = session;
         this.onClosed = onClosed;
     }
@@ -79,10 +87,18 @@ final class StreamConsumer extends ReadingConsumer {
         return session.takeBroken();
     }
 
+    /// Limits the buffer to one of so many equal shares.
+    void shareBuffer(int streams) {
+        session.shareBuffer(streams);
+    }
+
     /// Leaves a partition to another consumer.
     void giveAway(PartitionRef partition) {
         use.alone(() -> {
-            session.reading(partition).ifPresent(reader::pause);
+            session.reading(partition).ifPresent(reading -> {
+                reader.pause(reading);
+                reading.highWatermark(0); // The other consumer reports the lag.
+            });
             return partition;
         });
     }
@@ -111,21 +127,11 @@ final class StreamConsumer extends ReadingConsumer {
 
     @Override
     public List<ConsumerRecord> poll(Duration timeout) {
-        return use.alone(() -> {
-            try {
-                return poll(System.nanoTime()
-                        + Checks.notNegative("timeout", timeout).toNanos());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw WeirlogException.local(
-                        Status.Code.CANCELLED, ErrorReason.ERROR_REASON_UNSPECIFIED, "interrupted while polling");
-            }
-        });
+        return use.alone(() -> counted(timeout, this::read));
     }
 
-    private List<ConsumerRecord> poll(long deadlineNanos) throws InterruptedException {
+    private void read(List<ConsumerRecord> records, long deadlineNanos) throws InterruptedException {
         throwFailure();
-        var records = new ArrayList<ConsumerRecord>();
         try {
             while (true) {
                 reader.readInto(records);
@@ -153,7 +159,6 @@ final class StreamConsumer extends ReadingConsumer {
         if (records.isEmpty()) {
             throwFailure();
         }
-        return records;
     }
 
     private void throwFailure() {
@@ -223,7 +228,7 @@ final class StreamConsumer extends ReadingConsumer {
 
     @Override
     public void close() {
-        use.end();
+        end();
         session.interrupt();
         use.afterwards(
                 () -> {

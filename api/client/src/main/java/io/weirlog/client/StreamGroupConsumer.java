@@ -6,14 +6,12 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.OffsetCommit;
 import io.weirlog.wire.Framed;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +29,7 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     private final GroupSession session;
     private final GroupAssignments assignments;
     private final GroupResets resets;
+    private final LastPoll lastPoll;
     private final GroupCommitter committer;
     private final java.util.function.Consumer<Consumer> onClosed;
     private final CompletionThread answers = new CompletionThread("weirlog-commits");
@@ -52,30 +51,31 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
             Admin admin,
             UnaryCalls calls,
             java.util.function.Consumer<Consumer> onClosed) {
-        super(new PartitionReader(session, admin, options.maxPollRecords()));
+        super(new PartitionReader(session, admin, options.maxPollRecords()), calls.connections(), options.groupId());
         this.options = options;
         this.session = session;
         this.assignments = session.assignments();
         this.resets = new GroupResets(options, session, reader);
+        this.lastPoll = new LastPoll(assignments, reader);
         this.committer = new GroupCommitter(
-                options, session, calls.connections().config().requestTimeout());
+                options, session, lastPoll, calls.connections().config().requestTimeout());
         this.onClosed = onClosed;
     }
 
     @Override
-    public List<ConsumerRecord> poll(Duration wait) {
+    public PolledRecords poll(Duration wait) {
         return use.alone(() -> {
             if (polling) {
                 throw new IllegalStateException("a callback or record handler of a poll must not poll");
             }
             polling = true;
             poller = Thread.currentThread();
-            committer.confirm();
             try {
-                return poll(
-                        System.nanoTime() + Checks.notNegative("timeout", wait).toNanos());
-            } catch (InterruptedException e) {
-                throw GroupCommitter.interrupted();
+                lastPoll.settle(PolledRecords.Moment.POLL);
+                committer.confirm();
+                var records = counted(wait, this::read);
+                lastPoll.returned(records);
+                return records;
             } finally {
                 polling = false;
             }
@@ -93,10 +93,10 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         try {
             committer.abandon();
             var records = poll(wait);
+            lastPoll.forget(); // The transaction covers all records or none.
             // Drop the records of lost partitions, which their new owner will process.
             records.removeIf(record -> assignments.hasLost(record.partitionRef()));
-            var reached = assignments.reached(
-                    records.stream().map(ConsumerRecord::partitionRef).collect(Collectors.toSet()));
+            var reached = assignments.reached(records.firstOffsets(0).keySet());
             if (!reached.isEmpty()) {
                 deal(records, reached, dealing);
             }
@@ -107,7 +107,8 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     }
 
     private <E extends Exception> void deal(
-            List<ConsumerRecord> records, List<GroupAssignments.Reached> reached, Dealing<E> dealing) throws E {
+            PolledRecords records, List<GroupAssignments.Reached> reached, Dealing<E> dealing) throws E {
+        var starts = records.firstOffsets(0);
         var isDone = false;
         polling = true;
         try {
@@ -122,8 +123,9 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
             throw e;
         } finally {
             polling = false;
+            endSpan();
             if (!isDone) {
-                giveBack(records);
+                giveBack(starts);
             }
         }
     }
@@ -158,26 +160,24 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         }
     }
 
-    /// Rewinds to these unprocessed records, so that polls return them again if their partitions are still assigned.
-    void giveBack(List<ConsumerRecord> records) {
+    @Override
+    public void seek(PartitionRef partition, StartAt position) {
+        super.seek(partition, position);
+        lastPoll.sought(partition);
+    }
+
+    /// See [LastPoll#rewind].
+    void giveBack(Map<PartitionRef, Long> offsets) {
         use.alone(() -> {
-            var given = new HashSet<PartitionRef>();
-            for (var record : records) {
-                if (given.add(record.partitionRef())) {
-                    assignments
-                            .reading(record.partitionRef())
-                            .ifPresent(reading -> reader.seek(reading, record.offset()));
-                }
-            }
-            return given;
+            lastPoll.rewind(offsets);
+            return offsets;
         });
     }
 
-    private List<ConsumerRecord> poll(long deadlineNanos) throws InterruptedException {
+    private void read(List<ConsumerRecord> records, long deadlineNanos) throws InterruptedException {
         throwFailure();
         committer.commitIfDue();
         committer.commitBegun();
-        var records = new ArrayList<ConsumerRecord>();
         try {
             while (true) {
                 if (assignments.hasChange()) {
@@ -211,7 +211,6 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
         if (records.isEmpty()) {
             throwFailure();
         }
-        return records;
     }
 
     private void throwFailure() {
@@ -287,7 +286,8 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
     }
 
     private CompletableFuture<Void> reached() {
-        return use.alone(() -> unlessFenced(committer::reached));
+        // A listener learns of losses by onLost, and its commit must not fail the poll for an earlier one.
+        return use.alone(() -> unlessFenced(polling ? committer::reached : committer::requested));
     }
 
     private CompletableFuture<Void> positions(Map<PartitionRef, GroupPosition> offsets) {
@@ -316,23 +316,29 @@ final class StreamGroupConsumer extends ReadingConsumer implements GroupConsumer
 
     @Override
     public void close() {
-        use.end();
+        close(CLOSE_TIMEOUT);
+    }
+
+    void close(Duration timeout) {
+        var deadline = Deadline.after(Collections.min(List.of(timeout, CLOSE_TIMEOUT)));
+        end();
         session.stopWaiting();
-        use.afterwards(this::leave, CLOSE_TIMEOUT);
+        use.afterwards(() -> leave(deadline), deadline.remaining());
         session.interrupt();
         onClosed.accept(this);
     }
 
-    private void leave() {
+    private void leave(Deadline deadline) {
         reader.drop();
         polling = true;
         if (Thread.currentThread().equals(poller)) {
+            lastPoll.settle(PolledRecords.Moment.CLOSE);
             committer.confirm();
         } else {
             committer.orphan();
         }
         try {
-            session.leaveWithin(CLOSE_TIMEOUT);
+            session.leaveWithin(deadline.remaining());
             tellChanges();
         } catch (Throwable e) {
             LOG.warn("leaving group {} anyway: {}", options.groupId(), e.toString());

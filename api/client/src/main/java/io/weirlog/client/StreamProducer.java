@@ -33,6 +33,8 @@ final class StreamProducer implements Producer {
     private final RecordAccumulator accumulator;
     private final Sender sender;
     private final Interceptors interceptors;
+    private final Tracing tracing;
+    private final Counters counters;
     private final PartitionChoice choice;
     private final Consumer<Producer> onClosed;
     private final AtomicInteger flushes = new AtomicInteger();
@@ -48,6 +50,9 @@ final class StreamProducer implements Producer {
         this.interceptors = new Interceptors(options.interceptors());
         this.choice = new PartitionChoice(options.partitioner());
         this.onClosed = onClosed;
+        this.tracing = connections.config().tracing();
+        this.counters = connections.counters();
+        counters.buffers.add(accumulator.memory());
         sender.start();
     }
 
@@ -64,10 +69,13 @@ final class StreamProducer implements Producer {
             throw closed();
         }
         var sent = interceptors.onSend(record);
-        var told = interceptors.before(callback, sent);
+        var span = tracing.send(sent.topic());
+        var told = span.endedBy(interceptors.before(callback, sent));
         try {
-            if (!hand(sent, told)) {
-                interceptors.failed(sent, notAppended(Completions.closed(), null));
+            if (!hand(span.inject(sent), told)) {
+                var failure = notAppended(Completions.closed(), null);
+                span.end(failure);
+                interceptors.failed(sent, failure);
                 throw closed();
             }
         } catch (WeirlogException e) {
@@ -80,17 +88,25 @@ final class StreamProducer implements Producer {
         }
     }
 
-    private static WeirlogException notAppended(Problem problem, @Nullable Throwable cause) {
+    /// Counts a record that never entered the buffer, and returns its error.
+    private WeirlogException notAppended(Problem problem, @Nullable Throwable cause) {
+        counters.failures.increment();
         return WeirlogException.append(problem, AppendOutcome.APPEND_OUTCOME_NOT_APPENDED, cause);
     }
 
     /// Adds the record to the accumulator. Returns false if the producer was closed meanwhile.
     private boolean hand(ProducerRecord record, SendCallback callback) throws InterruptedException {
-        var topic = topic(record);
+        var topic = metadata.current(record.topic());
+        var waitedNanos = 0L;
+        if (topic == null || record.partition().orElse(0) >= topic.partitionCount()) {
+            var startNanos = System.nanoTime();
+            topic = lookUp(record.topic(), topic);
+            waitedNanos = System.nanoTime() - startNanos;
+        }
         var partition = choice.of(record, topic);
         var bytes = bytes(record);
         if (!accumulator.memory().tryReserve(bytes)) {
-            awaitMemory(bytes);
+            awaitMemory(bytes, waitedNanos);
         }
         var added = RecordAccumulator.Added.ENDED;
         try {
@@ -106,26 +122,22 @@ final class StreamProducer implements Producer {
         return added != RecordAccumulator.Added.ENDED;
     }
 
-    private void awaitMemory(long bytes) throws InterruptedException {
+    private void awaitMemory(long bytes, long waitedNanos) throws InterruptedException {
         // A callback must not wait for memory, because it runs on the sender thread, which frees the memory.
-        var maxBlockNanos = sender.isSenderThread() ? 0 : options.maxBlock().toNanos();
+        var maxBlockNanos = sender.isSenderThread() ? 0 : options.maxBlock().toNanos() - waitedNanos;
         if (!accumulator.memory().reserve(bytes, maxBlockNanos)) {
             throw bufferIsFull();
         }
     }
 
-    private TopicMetadata topic(ProducerRecord record) throws InterruptedException {
+    /// @param cached the topic if it is known but lacks the record's partition, which may have been added since
+    private TopicMetadata lookUp(String topic, @Nullable TopicMetadata cached) throws InterruptedException {
         var maxBlock = maxBlock();
-        var topic = metadata.topic(record.topic(), maxBlock);
-        if (record.partition().orElse(0) < topic.partitionCount()) {
-            return topic;
+        if (cached != null && maxBlock.isZero()) {
+            metadata.ask(topic);
+            return cached;
         }
-        // The partition may have been added since the topic was cached.
-        if (maxBlock.isZero()) {
-            metadata.ask(record.topic());
-            return topic;
-        }
-        return metadata.fresh(record.topic(), maxBlock);
+        return metadata.fresh(topic, maxBlock);
     }
 
     /// Returns how long to wait for metadata. The callbacks of one batch share this limit; otherwise each of thousands
@@ -266,6 +278,7 @@ final class StreamProducer implements Producer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        counters.buffers.remove(accumulator.memory());
         onClosed.accept(this);
         closed.countDown();
     }
@@ -289,22 +302,5 @@ final class StreamProducer implements Producer {
 
     private static IllegalStateException closed() {
         return new IllegalStateException("the producer is closed");
-    }
-
-    /// Serves as both future and callback, so that a record needs only this object and its acknowledgement.
-    private static final class SendFuture extends SenderFuture<Acknowledgement> implements SendCallback {
-        SendFuture(SenderThread thread) {
-            super(thread);
-        }
-
-        @Override
-        public void onAcknowledged(Acknowledgement acknowledgement) {
-            complete(acknowledgement);
-        }
-
-        @Override
-        public void onFailed(WeirlogException failure) {
-            completeExceptionally(failure);
-        }
     }
 }

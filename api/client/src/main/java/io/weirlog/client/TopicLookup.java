@@ -27,6 +27,7 @@ final class TopicLookup {
 
     /// @throws WeirlogException `UNKNOWN_TOPIC`
     Topic describe(String name) {
+        var deadline = Deadline.after(timeout);
         var request = DescribeTopicRequest.newBuilder().setName(name).build();
         var topic = calls.call(AdminServiceGrpc.getDescribeTopicMethod(), request, timeout)
                 .getTopic();
@@ -36,7 +37,7 @@ final class TopicLookup {
                 .collect(Collectors.toSet());
         var told = new HashMap<Integer, Partition>();
         for (var leader : leaders) {
-            ask(leader, request)
+            ask(leader, request, deadline)
                     .filter(other -> other.getTopicId().equals(topic.getTopicId()))
                     .ifPresent(other -> other.getPartitionsList().stream()
                             .filter(partition -> leads(leader, partition))
@@ -45,9 +46,9 @@ final class TopicLookup {
         return told.isEmpty() ? topic : merged(topic, told);
     }
 
-    private Optional<Topic> ask(Address leader, DescribeTopicRequest request) {
+    private Optional<Topic> ask(Address leader, DescribeTopicRequest request, Deadline deadline) {
         try {
-            var patience = Collections.min(List.of(LEADER_MAX, timeout));
+            var patience = Collections.min(List.of(LEADER_MAX, deadline.remaining()));
             return Optional.of(calls.callAt(leader, AdminServiceGrpc.getDescribeTopicMethod(), request, patience)
                     .getTopic());
         } catch (WeirlogException e) {

@@ -120,8 +120,12 @@ public final class TransactionalProducer implements AutoCloseable {
     /// Rejects new transactions, and waits up to the transaction timeout for one in progress on another thread.
     @Override
     public void close() {
+        close(options.timeout());
+    }
+
+    void close(Duration timeout) {
         use.end();
-        use.afterwards(() -> {}, options.timeout());
+        use.afterwards(() -> {}, timeout);
         records.close(Duration.ZERO);
         onClosed.accept(this);
     }

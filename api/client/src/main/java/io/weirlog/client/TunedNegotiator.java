@@ -24,22 +24,26 @@ final class TunedNegotiator implements ProtocolNegotiator {
 
     private final ProtocolNegotiator next;
     private final boolean largeFrames;
+    private final Runnable onConnect;
 
-    private TunedNegotiator(ProtocolNegotiator next, boolean largeFrames) {
+    private TunedNegotiator(ProtocolNegotiator next, boolean largeFrames, Runnable onConnect) {
+        this.onConnect = onConnect;
         this.next = next;
         this.largeFrames = largeFrames;
     }
 
     static NettyChannelBuilder plaintext(NettyChannelBuilder builder) {
         InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
-                builder.usePlaintext(), () -> new TunedNegotiator(InternalProtocolNegotiators.plaintext(), true));
+                builder.usePlaintext(),
+                () -> new TunedNegotiator(InternalProtocolNegotiators.plaintext(), true, () -> {}));
         return builder;
     }
 
-    static NettyChannelBuilder tls(NettyChannelBuilder builder, SslContext context) {
+    /// @param onConnect runs before each handshake, also when gRPC reconnects by itself
+    static NettyChannelBuilder tls(NettyChannelBuilder builder, SslContext context, Runnable onConnect) {
         var secure = InternalNettyChannelCredentials.toNegotiator(NettySslContextChannelCredentials.create(context));
         InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
-                builder, () -> new TunedNegotiator(secure.newNegotiator(), false));
+                builder, () -> new TunedNegotiator(secure.newNegotiator(), false, onConnect));
         return builder;
     }
 
@@ -50,6 +54,7 @@ final class TunedNegotiator implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
+        onConnect.run();
         connection.decoder().frameListener(new ConnectionWindow(connection));
         if (largeFrames) {
             acceptLargeFrames(connection);

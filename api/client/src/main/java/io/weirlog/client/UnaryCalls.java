@@ -9,20 +9,17 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.weirlog.common.Backoff;
 import io.weirlog.tls.TlsContext;
+import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes idempotent calls, trying one broker after another until one responds or the call fails permanently.
@@ -59,12 +56,29 @@ final class UnaryCalls {
     ///     error
     <Q, R> R call(
             MethodDescriptor<Q, R> method, Q request, Duration timeout, Function<Problem, Optional<R>> doneBefore) {
+        try {
+            return retrying(method, request, timeout, doneBefore);
+        } catch (WeirlogException e) {
+            connections.counters().failures.increment();
+            throw e;
+        }
+    }
+
+    /// Makes a call for an operation that counts its own failure.
+    <Q, R> R lookUp(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        return retrying(method, request, timeout, problem -> Optional.empty());
+    }
+
+    private <Q, R> R retrying(
+            MethodDescriptor<Q, R> method, Q request, Duration timeout, Function<Problem, Optional<R>> doneBefore) {
         var answerLost = false;
+        var outcome = AppendOutcome.APPEND_OUTCOME_NOT_APPENDED;
         var explained = Optional.<WeirlogException>empty();
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
         var unreached = 0;
         var silent = 0;
         for (var attempts = 1; ; attempts++) {
+            connections.counters().retries.add(attempts == 1 ? 0 : 1);
             var address = connections.any();
             var channel = connections.channel(address);
             var remainingNanos = deadlineNanos - System.nanoTime();
@@ -76,12 +90,20 @@ final class UnaryCalls {
                 connections.reached(address);
                 return answer;
             } catch (StatusRuntimeException e) {
-                var failure = failure(method, address, timeout, e);
+                var failure = CallFailures.of(method, address, timeout, e);
+                if (CallFailures.writesRecords(method)) {
+                    // One unknown attempt makes the whole call unknown, whichever error is thrown.
+                    if (outcome != AppendOutcome.APPEND_OUTCOME_UNKNOWN) {
+                        outcome = CallFailures.outcome(failure.problem(), e);
+                    }
+                    failure.outcome(outcome);
+                    explained.orElse(failure).outcome(outcome);
+                }
                 var done = answerLost ? doneBefore.apply(failure.problem()) : Optional.<R>empty();
                 if (done.isPresent()) {
                     return done.get();
                 }
-                answerLost |= mayHaveArrived(failure.problem(), e);
+                answerLost |= CallFailures.mayHaveArrived(failure.problem(), e);
                 if (RetryPolicy.isConnectionLoss(failure.problem())) {
                     connections.unreachable(address, channel);
                     if (!TlsContext.needsJdk(e) && ++unreached >= connections.brokerCount()) {
@@ -131,7 +153,11 @@ final class UnaryCalls {
                 connections.reached(address);
                 return;
             } catch (StatusRuntimeException e) {
-                var failure = failure(method, address, timeout, e);
+                var failure = CallFailures.of(method, address, timeout, e);
+                if (!begun && ClientLogin.isMissing(failure.problem())) {
+                    pauseOrThrow(failure, unreached, deadlineNanos);
+                    continue;
+                }
                 if (begun || !RetryPolicy.isConnectionLoss(failure.problem())) {
                     throw failure;
                 }
@@ -154,13 +180,23 @@ final class UnaryCalls {
                     "this client does not use " + address);
         }
         var deadlineNanos = System.nanoTime() + timeout.toNanos();
-        try {
-            return callOnceAt(address, method, request, timeout);
-        } catch (WeirlogException e) {
-            if (!isLoginExpired(e.problem()) && !TlsContext.needsJdk(e)) {
-                throw e;
+        var renewed = false;
+        for (var attempts = 1; ; attempts++) {
+            try {
+                return callOnceAt(
+                        address,
+                        method,
+                        request,
+                        attempts == 1 ? timeout : Duration.ofNanos(deadlineNanos - System.nanoTime()));
+            } catch (WeirlogException e) {
+                if (ClientLogin.isMissing(e.problem())) {
+                    pauseOrThrow(e, attempts, deadlineNanos);
+                } else if (!renewed && (isLoginExpired(e.problem()) || TlsContext.needsJdk(e))) {
+                    renewed = true;
+                } else {
+                    throw e;
+                }
             }
-            return callOnceAt(address, method, request, Duration.ofNanos(deadlineNanos - System.nanoTime()));
         }
     }
 
@@ -175,7 +211,7 @@ final class UnaryCalls {
         try {
             return ClientCalls.blockingUnaryCall(channel, method, options(timeout.toNanos()), request);
         } catch (StatusRuntimeException e) {
-            var failure = failure(method, address, timeout, e);
+            var failure = CallFailures.of(method, address, timeout, e);
             if (RetryPolicy.isConnectionLoss(failure.problem())) {
                 connections.unreachable(address, channel);
             }
@@ -204,26 +240,6 @@ final class UnaryCalls {
         }
     }
 
-    /// Returns whether a broker may have executed the request without responding.
-    private static boolean mayHaveArrived(Problem problem, Throwable failure) {
-        return isSilence(problem) || (RetryPolicy.isConnectionLoss(problem) && !neverConnected(failure));
-    }
-
-    private static boolean neverConnected(Throwable failure) {
-        return TlsContext.needsJdk(failure)
-                || Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
-                        .anyMatch(cause -> cause instanceof ConnectException
-                                || cause instanceof NoRouteToHostException
-                                || cause instanceof UnknownHostException);
-    }
-
-    /// Returns a hint for the error message. A Kafka port closes the connection silently, just like a crashing broker.
-    private static String likelyCause(Throwable failure) {
-        return neverConnected(failure)
-                ? "is a broker running there?"
-                : "its broker has stopped, or this is kafka.port (use client.port, by default 7171)";
-    }
-
     /// Whether the broker gave no answer: it may hang.
     static boolean isSilence(Problem problem) {
         return problem.getCode() == Status.Code.DEADLINE_EXCEEDED.value();
@@ -233,24 +249,6 @@ final class UnaryCalls {
     static boolean isAnswer(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_TOPIC
                 || problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PARTITION;
-    }
-
-    private static WeirlogException failure(
-            MethodDescriptor<?, ?> method, Address address, Duration timeout, StatusRuntimeException e) {
-        return switch (e.getStatus().getCode()) {
-            case DEADLINE_EXCEEDED ->
-                WeirlogException.of(
-                        method.getBareMethodName() + ": " + address + " gave no answer within " + timeout.toMillis()
-                                + " ms",
-                        e);
-            case UNAVAILABLE ->
-                WeirlogException.of(
-                        WeirlogException.tlsFailure(e).isPresent()
-                                ? address.toString()
-                                : "cannot reach " + address + ": " + likelyCause(e),
-                        e);
-            default -> WeirlogException.of(method.getBareMethodName() + " at " + address, e);
-        };
     }
 
     /// Asks one broker once; `done` is called on a network thread, with the answer or the problem.

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,8 @@ import java.util.function.Supplier;
 ///
 /// The client connects lazily, so an unreachable broker causes an error only at the first request.
 public final class WeirlogClient implements AutoCloseable {
+    private static final Duration HANDLERS_TIMEOUT = Duration.ofSeconds(30);
+
     private final Connections connections;
     private final UnaryCalls calls;
     private final MetadataCache metadata;
@@ -180,17 +183,48 @@ public final class WeirlogClient implements AutoCloseable {
         return processor;
     }
 
-    /// Closes the workers, producers and consumers of this client, as their own `close()` does, and the connections.
+    /// Returns the current counters. [WeirlogMeters] publishes them to Micrometer.
+    public ClientMetrics metrics() {
+        return connections.counters().snapshot();
+    }
+
+    String clientId() {
+        return connections.config().clientId();
+    }
+
+    /// Closes the workers, processors, producers and consumers, as their own `close()` does, and the connections.
     @Override
     public void close() {
-        // Close the workers first, because their running jobs may still need the producers.
-        workers.forEach(Worker::stop);
-        List.copyOf(workers).forEach(Worker::close);
+        closeHandlers(Deadline.after(HANDLERS_TIMEOUT));
         List.copyOf(transactionalProducers).forEach(TransactionalProducer::close);
         List.copyOf(producers).forEach(Producer::close);
-        List.copyOf(processors).forEach(GroupProcessor::close);
         List.copyOf(consumers).forEach(Consumer::close);
         connections.close();
+    }
+
+    /// Like [#close()], with one deadline for all parts. After it, pending records fail and handlers are interrupted.
+    /// A worker then waits up to 5 s more to settle its jobs.
+    public void close(Duration timeout) {
+        var deadline = Deadline.after(Checks.notNegative("timeout", timeout));
+        closeHandlers(deadline);
+        List.copyOf(transactionalProducers).forEach(producer -> producer.close(deadline.remaining()));
+        List.copyOf(producers).forEach(producer -> producer.close(deadline.remaining()));
+        for (var consumer : List.copyOf(consumers)) {
+            if (consumer instanceof StreamGroupConsumer member) {
+                member.close(deadline.remaining());
+            } else {
+                consumer.close();
+            }
+        }
+        connections.close();
+    }
+
+    /// Runs first, because running handlers may still need the producers.
+    private void closeHandlers(Deadline deadline) {
+        workers.forEach(Worker::stop);
+        processors.forEach(GroupProcessor::stop);
+        List.copyOf(workers).forEach(worker -> worker.close(deadline.remaining()));
+        List.copyOf(processors).forEach(processor -> processor.close(deadline.remaining()));
     }
 
     /// Collects a client's settings.
@@ -199,6 +233,8 @@ public final class WeirlogClient implements AutoCloseable {
 
         private final Set<Address> bootstrap = new LinkedHashSet<>();
         private boolean bootstrapOnly;
+        private boolean sameCluster;
+        private Tracing tracing = Tracing.OFF;
         private String clientId = "weirlog-java";
         private Duration requestTimeout = Duration.ofSeconds(30);
         private Duration metadataMaxAge = Duration.ofMinutes(1);
@@ -227,6 +263,19 @@ public final class WeirlogClient implements AutoCloseable {
         /// where the advertised addresses are unreachable or lead elsewhere, as outside Kubernetes.
         public Builder bootstrapOnly(boolean only) {
             this.bootstrapOnly = only;
+            return this;
+        }
+
+        /// Makes calls fail with `CLUSTER_MISMATCH` if a bootstrap address leads to another cluster than the first one,
+        /// even to a restored one. By default the client logs a warning and follows.
+        public Builder sameCluster(boolean same) {
+            this.sameCluster = same;
+            return this;
+        }
+
+        /// Creates spans, and adds their headers to records: see [OpenTelemetryTracing]. The default is no tracing.
+        public Builder tracing(Tracing tracing) {
+            this.tracing = Objects.requireNonNull(tracing);
             return this;
         }
 
@@ -279,7 +328,8 @@ public final class WeirlogClient implements AutoCloseable {
 
         /// Sends a bearer token that can change while the client runs, such as an OpenID token that is renewed hourly.
         ///
-        /// @param source returns the current token; it is called on any thread and must not block
+        /// @param source returns the current token; it is called on any thread and must not block. If it
+        ///     throws, the call is retried until its deadline
         public Builder token(Supplier<String> source) {
             this.login = Optional.of(ClientLogin.token(source));
             return this;
@@ -293,12 +343,14 @@ public final class WeirlogClient implements AutoCloseable {
             return new WeirlogClient(new ClientConfig(
                     List.copyOf(bootstrap),
                     bootstrapOnly,
+                    sameCluster,
                     clientId,
                     requestTimeout,
                     metadataMaxAge,
                     maxMessageBytes,
                     tls.map(SecureChannels::new),
-                    login));
+                    login,
+                    tracing));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.weirlog.tls.TlsFailure;
 import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.ErrorReason;
@@ -23,8 +24,13 @@ public class WeirlogException extends RuntimeException {
     /// The start of gRPC's error message for a port that speaks another protocol, such as HTTP/1.
     private static final String NO_GRPC = "First received frame was not SETTINGS";
 
+    /// The start of gRPC's error message for a request that a proxy refuses because of its size.
+    private static final String PROXY_LIMIT = "HTTP status code 413";
+
+    private static final String MESSAGE_LIMIT = "gRPC message exceeds maximum size";
+
     private final Problem problem;
-    private final @Nullable AppendOutcome outcome;
+    private @Nullable AppendOutcome outcome;
 
     WeirlogException(String message, Problem problem, @Nullable AppendOutcome outcome, @Nullable Throwable cause) {
         super(message, cause);
@@ -104,6 +110,29 @@ public class WeirlogException extends RuntimeException {
         if (problem.getReason() != ErrorReason.ERROR_REASON_UNSPECIFIED) {
             return problem;
         }
+        if (ClientLogin.isMissing(failure)) {
+            return problem.toBuilder()
+                    .setMessage(problem.getMessage() + " ("
+                            + Status.fromThrowable(failure).getCause() + ")")
+                    .putMetadata(ClientLogin.MISSING_KEY, "true")
+                    .build();
+        }
+        if (problem.getMessage().startsWith(PROXY_LIMIT)) {
+            return Problems.problem(
+                    Status.Code.INVALID_ARGUMENT,
+                    ErrorReason.ERROR_REASON_BATCH_TOO_LARGE,
+                    what + ": a proxy refused the request as too large (HTTP 413): send less, or raise its limit");
+        }
+        if (problem.getMessage().startsWith(MESSAGE_LIMIT)
+                && failure instanceof StatusRuntimeException remote
+                && remote.getTrailers() != null
+                && !remote.getTrailers().keys().isEmpty()) {
+            // Without trailers the limit was this client's own, and concerns the response.
+            return problem.toBuilder()
+                    .setReason(ErrorReason.ERROR_REASON_BATCH_TOO_LARGE)
+                    .setMessage(what + ": " + problem.getMessage())
+                    .build();
+        }
         var tls = tlsFailure(failure);
         if (tls.isPresent()) {
             return problem.toBuilder()
@@ -178,6 +207,11 @@ public class WeirlogException extends RuntimeException {
             return Optional.empty();
         }
         return Optional.of(FromProto.duration(problem.getRetryDelay()));
+    }
+
+    /// Sets the outcome of a write, before the exception is thrown.
+    final void outcome(AppendOutcome ofAllAttempts) {
+        outcome = ofAllAttempts;
     }
 
     final Problem problem() {

@@ -194,6 +194,7 @@ final class WorkSession {
         if (!(decision instanceof RetryPolicy.Retry retry)) {
             throw WeirlogException.of(problem);
         }
+        connections.counters().retries.increment();
         if (losses % LOSSES_PER_WARNING == 0) {
             LOG.warn("cannot take jobs of queue {}, trying again: {}", options.queue(), problem.getMessage());
         }

@@ -28,6 +28,7 @@ public final class Worker implements AutoCloseable {
 
     private final String queue;
     private final Queues queues;
+    private final Connections connections;
     private final JobHandler handler;
     private final WorkSession session;
     private final List<Thread> handlers = new ArrayList<>();
@@ -37,6 +38,7 @@ public final class Worker implements AutoCloseable {
     Worker(WorkerOptions options, JobHandler handler, Connections connections, Queues queues) {
         this.queue = options.queue();
         this.queues = queues;
+        this.connections = connections;
         this.handler = handler;
         this.session = new WorkSession(connections, options);
         for (var i = 0; i < options.concurrency(); i++) {
@@ -87,13 +89,17 @@ public final class Worker implements AutoCloseable {
     }
 
     private JobResult handle(Job job) {
+        connections.counters().recordsReceived.increment();
+        var span = connections.config().tracing().process(job.record(), queue);
         try {
             var result = Objects.requireNonNull(handler.handle(job), "the handler returned null");
             if (!result.records().isEmpty()) {
                 queues.settle(job, result);
             }
+            span.end(null);
             return result;
         } catch (Exception e) {
+            span.end(e);
             LOG.warn(
                     "attempt {} of job {}-{}@{} failed",
                     job.attempt(),
@@ -103,6 +109,7 @@ public final class Worker implements AutoCloseable {
                     e);
             return JobResult.retry(e.toString());
         } catch (Error e) {
+            span.end(e);
             fail(e);
             return JobResult.crashed(e.toString());
         }

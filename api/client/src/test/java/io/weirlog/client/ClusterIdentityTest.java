@@ -17,7 +17,7 @@ class ClusterIdentityTest {
     private static final Address GIVEN = Address.parse("given:1");
     private static final Address LEARNED = Address.parse("learned:1");
 
-    private final ClusterIdentity identity = new ClusterIdentity();
+    private final ClusterIdentity identity = new ClusterIdentity(false);
 
     @Test
     void theBrokersOfARestoredClusterAreUsedOnceAGivenAddressNamesIt() {
@@ -51,7 +51,7 @@ class ClusterIdentityTest {
                 return address.toString();
             }
         };
-        var call = identity.interceptor(address, address.equals(GIVEN))
+        var call = new ClusterGuard(identity, address, address.equals(GIVEN))
                 .interceptCall(ClusterServiceGrpc.getDescribeClusterMethod(), CallOptions.DEFAULT, channel);
         call.start(new ClientCall.Listener<>() {}, new Metadata());
         return call;

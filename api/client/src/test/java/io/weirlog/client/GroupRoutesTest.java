@@ -18,12 +18,14 @@ class GroupRoutesTest {
                 var connections = new Connections(new ClientConfig(
                         List.of(Address.parse(first.address())),
                         false,
+                        false,
                         "test",
                         Duration.ofSeconds(20),
                         Duration.ofMinutes(1),
                         1 << 20,
                         Optional.empty(),
-                        Optional.empty()))) {
+                        Optional.empty(),
+                        Tracing.OFF))) {
             var home = new ReconnectingStream(
                     connections, connections::any, new GroupSession(options, new UnaryCalls(connections)));
             var routes = new GroupRoutes(options, connections, home, ConsumeInitial::getDefaultInstance, () -> {});
@@ -35,7 +37,7 @@ class GroupRoutesTest {
             routes.update();
 
             assertEquals(
-                    List.of(500L),
+                    List.of(250L),
                     routes.streams().stream()
                             .map(stream -> stream.credit().open().getBytes())
                             .toList());

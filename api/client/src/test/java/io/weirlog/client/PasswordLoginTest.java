@@ -91,12 +91,14 @@ class PasswordLoginTest {
                 var connections = new Connections(new ClientConfig(
                         List.of(Address.parse(broker.address())),
                         false,
+                        false,
                         "test",
                         PATIENCE,
                         PATIENCE,
                         1 << 20,
                         Optional.empty(),
-                        Optional.of(ClientLogin.password("ann", "pencil".toCharArray()))))) {
+                        Optional.of(ClientLogin.password("ann", "pencil".toCharArray())),
+                        Tracing.OFF))) {
             var calls = new UnaryCalls(connections);
             for (var i = 0; i < 3; i++) {
                 var answer = calls.callAt(

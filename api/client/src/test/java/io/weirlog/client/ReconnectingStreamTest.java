@@ -55,12 +55,14 @@ class ReconnectingStreamTest {
                 var connections = new Connections(new ClientConfig(
                         List.of(Address.parse(broker.address())),
                         false,
+                        false,
                         "test",
                         Duration.ofSeconds(20),
                         Duration.ofMinutes(1),
                         MESSAGE_BYTES_MAX,
                         Optional.empty(),
-                        Optional.empty()))) {
+                        Optional.empty(),
+                        Tracing.OFF))) {
             var owner = new ClosedMeanwhile(connections);
             assertEquals(Optional.empty(), owner.life.next(TimeUnit.SECONDS.toNanos(10)));
             assertTrue(owner.over, "it would go on for ever");

@@ -1,0 +1,263 @@
+package io.weirlog.cli;
+
+import static io.weirlog.testing.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.weirlog.client.ConsumerRecord;
+import io.weirlog.client.GroupConsumer;
+import io.weirlog.client.GroupOptions;
+import io.weirlog.client.GroupPosition;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.RebalanceListener;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.v1.ErrorReason;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// What a group commits and repeats after a loop over a poll was left. Each test has a topic of 100 records.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(60)
+class UnfinishedLoopsTest {
+    private static final Duration WAIT = Duration.ofSeconds(20);
+
+    private TestNode node;
+    private int topics;
+    private String topic = "";
+
+    enum Loop {
+        FOR,
+        FOR_EACH,
+        BREAK,
+        INDEX,
+        STREAM,
+        TAKE_WHILE,
+        SECOND,
+        NESTED
+    }
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        node = TestNode.start(folder);
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    @BeforeEach
+    void write() {
+        topic = "t" + topics++;
+        node.create(topic, 1);
+        node.append(topic, 0, Collections.nCopies(100, "v").toArray(String[]::new));
+    }
+
+    private GroupOptions.Builder options() {
+        return GroupOptions.builder(topic).topic(topic);
+    }
+
+    private GroupConsumer consumer(GroupOptions.Builder options) {
+        return node.client().groupConsumer(options.build());
+    }
+
+    private long committed() {
+        return node.client().groups().committed(topic).values().stream()
+                .mapToLong(GroupPosition::nextOffset)
+                .sum();
+    }
+
+    private static void handle(ConsumerRecord record, long failing) {
+        if (record.offset() == failing) {
+            throw new ArithmeticException();
+        }
+    }
+
+    private static void leave(Loop loop, List<ConsumerRecord> records, long at) {
+        assertThrows(ArithmeticException.class, () -> {
+            switch (loop) {
+                case FOR -> {
+                    for (var record : records) {
+                        handle(record, at);
+                    }
+                }
+                case FOR_EACH -> records.forEach(record -> handle(record, at));
+                case BREAK -> {
+                    for (var record : records) {
+                        if (record.offset() == at) {
+                            break;
+                        }
+                    }
+                }
+                case INDEX -> IntStream.range(0, records.size()).forEach(i -> handle(records.get(i), at));
+                case STREAM ->
+                    records.stream().filter(record -> record.key() == null).forEach(record -> handle(record, at));
+                case TAKE_WHILE ->
+                    records.stream().takeWhile(record -> record.offset() < at).forEach(_ -> {});
+                case SECOND -> {
+                    records.forEach(_ -> {});
+                    leave(Loop.FOR, records, at);
+                }
+                case NESTED -> {
+                    for (var record : records) {
+                        records.forEach(_ -> {});
+                        handle(record, at);
+                    }
+                }
+            }
+            throw new ArithmeticException();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void closeCommitsNoFurtherThanTheLoopGot(Loop loop) {
+        try (var consumer = consumer(options())) {
+            leave(loop, consumer.poll(WAIT), 3);
+        }
+        assertEquals(loop == Loop.STREAM ? 0 : 3, committed());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FOR", "FOR_EACH"})
+    void aFailureAtTheLastRecordIsNotCommitted(Loop loop) {
+        try (var consumer = consumer(options())) {
+            leave(loop, consumer.poll(WAIT), 99);
+        }
+        assertEquals(99, committed());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FOR", "FOR_EACH", "BREAK", "NESTED"})
+    void theNextPollBeginsWithTheUnhandledRecord(Loop loop) {
+        try (var consumer = consumer(options().maxPollRecords(50))) {
+            leave(loop, consumer.poll(WAIT), 3);
+            assertEquals(3, consumer.poll(WAIT).getFirst().offset());
+        }
+    }
+
+    @Test
+    void aListenerCommitsOnlyWhatWasHandled() {
+        var listener = new RebalanceListener() {
+            @Override
+            public void onRevoked(GroupConsumer consumer, Set<PartitionRef> partitions) {
+                consumer.commit();
+            }
+        };
+        try (var consumer = consumer(options().manualCommits().listener(listener))) {
+            leave(Loop.FOR, consumer.poll(WAIT), 3);
+        }
+        assertEquals(3, committed());
+    }
+
+    @Test
+    void aCommitInsideALoopEndsAtItsRecord() {
+        try (var consumer = consumer(options())) {
+            for (var record : consumer.poll(WAIT)) {
+                if (record.offset() == 3) {
+                    consumer.commit();
+                    break;
+                }
+            }
+            assertEquals(4, committed());
+        }
+        assertEquals(4, committed());
+    }
+
+    @Test
+    void theProgramsOwnCommitsAndSeeksStand() {
+        try (var consumer = consumer(options().maxPollRecords(10))) {
+            leave(Loop.FOR_EACH, consumer.poll(WAIT), 3);
+            consumer.seek(new PartitionRef(topic, 0), StartAt.offset(4));
+            var records = consumer.poll(WAIT);
+            consumer.commit();
+            leave(Loop.FOR_EACH, records, 6);
+        }
+        assertEquals(14, committed());
+    }
+
+    @Test
+    void programsThatTakeOneRecordOrSearchStillAdvance() {
+        try (var consumer = consumer(options().maxPollRecords(1))) {
+            leave(Loop.BREAK, consumer.poll(WAIT), 0);
+            assertEquals(1, consumer.poll(WAIT).iterator().next().offset());
+            assertEquals(
+                    2, consumer.poll(WAIT).stream().findFirst().orElseThrow().offset());
+        }
+        try (var consumer = consumer(options().maxPollRecords(10))) {
+            var records = consumer.poll(WAIT);
+            records.forEach(_ -> {});
+            leave(Loop.BREAK, records, 5);
+            records = consumer.poll(WAIT);
+            leave(Loop.BREAK, records, 15);
+            assertEquals(
+                    175,
+                    records.parallelStream().mapToLong(ConsumerRecord::offset).sum());
+        }
+        assertEquals(23, committed());
+    }
+
+    @Test
+    void aHandlerThatEmptiesItsListAndThrowsCommitsNothing() {
+        var processor = node.client().process(options().build(), (records, _) -> {
+            records.clear();
+            throw new ArithmeticException();
+        });
+        assertThrows(CompletionException.class, processor.ended()::join);
+        assertEquals(0, committed());
+    }
+
+    @Test
+    void aClosingClientKeepsItsProducersForRunningHandlers() throws Exception {
+        node.create("results", 1);
+        var client = WeirlogClient.connect(node.clientAddress());
+        var producer = client.producer();
+        var closer = Thread.ofPlatform().unstarted(client::close);
+        var processor = client.process(options().build(), (_, _) -> {
+            closer.start();
+            await(() -> closer.getState() == Thread.State.TIMED_WAITING);
+            producer.send("results", "last").join();
+        });
+        processor.ended().join();
+        closer.join();
+        assertEquals(100, committed());
+    }
+
+    @Test
+    @Tag("long")
+    void aCommitReportsOnceThatItsRecordsWereLost(@TempDir Path folder) throws Exception {
+        var stopping = TestNode.start(folder);
+        try (var client = WeirlogClient.connect(stopping.clientAddress());
+                var consumer = client.groupConsumer(options().manualCommits().build())) {
+            try (stopping) {
+                stopping.create(topic, 1);
+                stopping.append(topic, 0, "v");
+                assertEquals(1, consumer.poll(WAIT).size());
+            }
+            await(() -> consumer.poll(Duration.ofMillis(20)).isEmpty()
+                    && consumer.assignment().isEmpty());
+            assertEquals(
+                    ErrorReason.ERROR_REASON_PARTITION_NOT_OWNED,
+                    assertThrows(WeirlogException.class, consumer::commit).reason());
+            consumer.commit();
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.weirlog.client;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.weirlog.tls.TlsContext;
+import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.Problem;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.wire.Problems;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+/// Interprets the failures of unary calls.
+final class CallFailures {
+    private CallFailures() {}
+
+    static WeirlogException of(
+            MethodDescriptor<?, ?> method, Address address, Duration timeout, StatusRuntimeException e) {
+        return switch (e.getStatus().getCode()) {
+            case DEADLINE_EXCEEDED ->
+                WeirlogException.of(
+                        method.getBareMethodName() + ": " + address + " gave no answer within " + timeout.toMillis()
+                                + " ms",
+                        e);
+            case UNAVAILABLE ->
+                WeirlogException.of(
+                        WeirlogException.tlsFailure(e).isPresent()
+                                ? address.toString()
+                                : "cannot reach " + address + ": " + likelyCause(e),
+                        e);
+            default -> WeirlogException.of(method.getBareMethodName() + " at " + address, e);
+        };
+    }
+
+    static boolean writesRecords(MethodDescriptor<?, ?> method) {
+        return method.equals(QueueServiceGrpc.getPutMethod()) || method.equals(TransactionServiceGrpc.getWriteMethod());
+    }
+
+    /// Returns the outcome of one attempt to write.
+    static AppendOutcome outcome(Problem problem, Throwable failure) {
+        var isRefusal = switch (Status.fromCodeValue(problem.getCode()).getCode()) {
+            case UNAVAILABLE -> neverConnected(failure);
+            case DEADLINE_EXCEEDED, CANCELLED, INTERNAL, UNKNOWN, DATA_LOSS -> false;
+            default -> true;
+        };
+        return Problems.outcome(problem)
+                .orElse(isRefusal ? AppendOutcome.APPEND_OUTCOME_NOT_APPENDED : AppendOutcome.APPEND_OUTCOME_UNKNOWN);
+    }
+
+    /// Returns whether a broker may have executed the request without responding.
+    static boolean mayHaveArrived(Problem problem, Throwable failure) {
+        return UnaryCalls.isSilence(problem) || (RetryPolicy.isConnectionLoss(problem) && !neverConnected(failure));
+    }
+
+    private static boolean neverConnected(Throwable failure) {
+        return TlsContext.needsJdk(failure)
+                || Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+                        .anyMatch(cause -> cause instanceof ConnectException
+                                || cause instanceof NoRouteToHostException
+                                || cause instanceof UnknownHostException);
+    }
+
+    /// Returns a hint for the error message. A Kafka port closes the connection silently, just like a crashing broker.
+    private static String likelyCause(Throwable failure) {
+        return neverConnected(failure)
+                ? "is a broker running there?"
+                : "its broker has stopped, or this is kafka.port (use client.port, by default 7171)";
+    }
+}

@@ -1,0 +1,86 @@
+package io.weirlog.client;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a group's commits behind the records of the last poll that the program has not handled. Only one thread may
+/// use it at a time.
+final class LastPoll {
+    private final GroupAssignments assignments;
+    private final PartitionReader reader;
+    /// The offsets below which the program has decided by itself, with a commit or a seek.
+    private final Map<PartitionRef, Long> decided = new HashMap<>();
+
+    private @Nullable PolledRecords records;
+
+    LastPoll(GroupAssignments assignments, PartitionReader reader) {
+        this.assignments = assignments;
+        this.reader = reader;
+    }
+
+    void returned(PolledRecords polled) {
+        records = polled;
+        decided.clear();
+    }
+
+    void forget() {
+        records = null;
+    }
+
+    void committed(PartitionRef partition, long nextOffset) {
+        decided.merge(partition, nextOffset, Math::max);
+    }
+
+    void sought(PartitionRef partition) {
+        decided.put(partition, Long.MAX_VALUE);
+    }
+
+    /// Marks the records as processed that a commit without offsets covers now.
+    void confirm() {
+        var unhandled = unhandled(PolledRecords.Moment.COMMIT);
+        assignments.confirm();
+        unhandled.forEach((partition, offset) -> assignments.confirm(partition, offset, OptionalInt.empty()));
+        if (records == null) {
+            return;
+        }
+        for (var reading : assignments.readings()) {
+            committed(reading.partition(), unhandled.getOrDefault(reading.partition(), reading.position()));
+        }
+    }
+
+    /// Moves the positions back to the unhandled records, so that everything before the positions is processed.
+    void settle(PolledRecords.Moment moment) {
+        var unhandled = unhandled(moment);
+        if (records != null && !unhandled.isEmpty()) {
+            records.withdraw();
+        }
+        rewind(unhandled);
+    }
+
+    /// Makes polls return the records from these offsets on again, if their partitions are still assigned.
+    void rewind(Map<PartitionRef, Long> offsets) {
+        forget();
+        offsets.forEach(
+                (partition, offset) -> beyond(partition, offset).ifPresent(reading -> reader.seek(reading, offset)));
+    }
+
+    private Map<PartitionRef, Long> unhandled(PolledRecords.Moment moment) {
+        if (records == null) {
+            return Map.of();
+        }
+        var offsets = new HashMap<>(records.unhandled(moment));
+        offsets.replaceAll((partition, offset) -> Math.max(offset, decided.getOrDefault(partition, 0L)));
+        offsets.entrySet()
+                .removeIf(entry -> beyond(entry.getKey(), entry.getValue()).isEmpty());
+        return offsets;
+    }
+
+    private Optional<PartitionReading> beyond(PartitionRef partition, long offset) {
+        return assignments
+                .reading(partition)
+                .filter(reading -> !assignments.hasLost(partition) && reading.position() > offset);
+    }
+}
