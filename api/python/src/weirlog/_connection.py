@@ -16,7 +16,7 @@ from google.protobuf.message import Message
 
 from ._failure import Failure, of_call
 from ._identity import Identity
-from ._runtime import from_any_thread
+from ._runtime import from_any_thread, under_gevent
 from ._transport import Transport
 
 R = TypeVar("R", bound=Message)
@@ -24,9 +24,8 @@ R = TypeVar("R", bound=Message)
 
 def _check_gevent() -> None:
     """A stream's threads are greenlets under gevent. Unless gRPC knows that, they block the whole process."""
-    monkey = sys.modules.get("gevent.monkey")
     core = sys.modules.get("grpc._cython.cygrpc")
-    if monkey and monkey.is_module_patched("threading") and not getattr(core, "g_gevent_activated", True):
+    if under_gevent() and not getattr(core, "g_gevent_activated", True):
         advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
         raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
 

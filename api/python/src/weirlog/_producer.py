@@ -7,6 +7,7 @@ import asyncio
 import operator
 import threading
 from collections import deque
+from collections.abc import Iterable
 from concurrent.futures import Future
 from time import monotonic
 from typing import get_args
@@ -144,7 +145,7 @@ class ProducerCore:
             self._session.writers.discard(self)
 
     def _give_up(self) -> None:
-        queues = [*self._parked.values(), *(lane.batches for lane in self._busy)]
+        queues: list[Iterable[Batch]] = [*self._parked.values(), *(lane.batches for lane in self._busy)]
         if not self._gave_up and (count := sum(len(batch.records) for queue in queues for batch in queue)):
             log.warning("the producer closes with %d records that no broker has acknowledged", count)
         self._gave_up = True

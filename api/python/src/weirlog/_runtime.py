@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import logging
 import os
+import sys
 import threading
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
@@ -21,17 +22,62 @@ _JOIN_SECONDS = 5.0
 _WAIT_IN_CALLBACK = "a callback runs on the client's thread and must not wait for the client"
 
 
+def under_gevent() -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("threading"))
+
+
+class _LoopThread:
+    """Serves one client. Under gevent it serves all, because greenlets share a thread, which can run only one loop."""
+
+    live: ClassVar[set["_LoopThread"]] = set()
+
+    def __init__(self, predecessors: list["_LoopThread"]) -> None:
+        self.loop = asyncio.new_event_loop()
+        self.thread = threading.Thread(target=self._serve, args=(predecessors,), name="weirlog", daemon=True)
+        self.users = 1
+        self._join_others: Callable[[float], None] = lambda _: None
+
+    @classmethod
+    def acquire(cls) -> "_LoopThread":
+        shared = list(cls.live) if under_gevent() else []
+        if host := next((one for one in shared if one.users), None):
+            host.users += 1
+            return host
+        cls.live.add(host := cls(shared))
+        try:
+            host.thread.start()
+        except RuntimeError:
+            cls.live.discard(host)
+            raise
+        return host
+
+    def release(self, join_others: Callable[[float], None]) -> None:
+        self.users -= 1
+        if not self.users:
+            self._join_others = join_others
+            self.loop.call_soon_threadsafe(self.loop.stop)
+
+    def _serve(self, predecessors: list["_LoopThread"]) -> None:
+        for ending in predecessors:
+            ending.thread.join()
+        self.loop.run_forever()
+        self.loop.run_until_complete(_finish_tasks())
+        self.loop.close()
+        self._join_others(_JOIN_SECONDS)
+        self.live.discard(self)
+
+
 class Runtime:
     """Lives from its first work until its threads have ended. A process may fork while no runtime lives."""
 
     forked = False
-    _live: ClassVar[set["Runtime"]] = set()
 
     def __init__(self, join_others: Callable[[float], None]) -> None:
         self._join_others = join_others
         self._lock = threading.RLock()
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._thread: threading.Thread | None = None
+        self._host: _LoopThread | None = None
         self._stopped = False
         # An event loop holds its tasks only weakly.
         self._running: set[Future[Any]] = set()
@@ -42,7 +88,7 @@ class Runtime:
 
     @property
     def is_current(self) -> bool:
-        return threading.current_thread() is self._thread
+        return self._host is not None and threading.current_thread() is self._host.thread
 
     def submit(self, work: Work[T]) -> Future[T]:
         try:
@@ -87,17 +133,17 @@ class Runtime:
     def stop(self) -> None:
         """Refuses new work. The thread ends when the accepted work is done."""
         with self._lock:
-            if self._loop and not self._stopped:
-                self.soon(self._loop.stop)
+            if self._host and not self._stopped:
+                self._host.release(self._join_others)
             self._stopped = True
 
     @property
     def ending(self) -> bool:
-        return self._stopped and not self.forked and self._thread is not None and self._thread.is_alive()
+        return not self.forked and self._host is not None and not self._host.users and self._host.thread.is_alive()
 
     def join(self) -> None:
-        if self._thread and self.ending and not self.is_current:
-            self._thread.join(_JOIN_SECONDS)
+        if self._host and self.ending and not self.is_current:
+            self._host.thread.join(_JOIN_SECONDS)
 
     async def join_async(self) -> None:
         """Polls, because an executor's thread would outlive the client."""
@@ -106,23 +152,13 @@ class Runtime:
             await asyncio.sleep(0.001)
 
     def _start(self) -> asyncio.AbstractEventLoop:
-        loop = asyncio.new_event_loop()
-        self._thread = threading.Thread(target=self._serve, args=(loop,), name="weirlog", daemon=True)
-        self._thread.start()
-        Runtime._live.add(self)
-        self._loop = loop
-        return loop
-
-    def _serve(self, loop: asyncio.AbstractEventLoop) -> None:
-        loop.run_forever()
-        loop.run_until_complete(_finish_tasks())
-        loop.close()
-        self._join_others(_JOIN_SECONDS)
-        Runtime._live.discard(self)
+        self._host = _LoopThread.acquire()
+        self._loop = self._host.loop
+        return self._loop
 
     @classmethod
     def _after_fork(cls) -> None:
-        cls.forked = bool(cls._live)
+        cls.forked = bool(_LoopThread.live)
 
 
 if hasattr(os, "register_at_fork"):

@@ -232,6 +232,9 @@ class Worker:
         self._handlers.add(handler := asyncio.wrap_future(running))
         try:
             return await handler
+        except (KeyboardInterrupt, SystemExit) as raised:
+            self.wake()  # An async handler has ended the program's loop, and must not end the client's too.
+            return raised
         finally:
             self._handlers.discard(handler)
             extending.cancel()
