@@ -9,20 +9,25 @@ import textwrap
 import time
 import unittest
 import uuid
+from collections.abc import Callable
+from pathlib import Path
 
 import weirlog
 
 ADDRESS = os.environ.get("WEIRLOG_TEST_ADDRESS", "")
 DEADLINE = 30
 
+# .ci/install puts OpenTelemetry here.
+sys.path.append(str(Path(__file__).resolve().parents[3] / ".ci/target/python/lib/python3.11/site-packages"))
+
 logging.getLogger("weirlog").addHandler(logging.NullHandler())
 
 
-def new_name():
+def new_name() -> str:
     return f"python-{uuid.uuid4().hex[:12]}"
 
 
-def until(condition):
+def until(condition: Callable[..., object]) -> None:
     end = time.monotonic() + DEADLINE
     while not condition():
         assert time.monotonic() < end, "the condition did not come true"
