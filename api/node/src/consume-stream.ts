@@ -1,90 +1,160 @@
-import type { Committed, ConsumeResponse } from './contract';
-import type { WeirlogError } from './errors';
-import { fromProblem } from './problems';
+import type { Assigned, Batch, ConsumeResponse } from './contract';
+import { assignmentOf, Inbox } from './inbox';
 import type { Reading } from './reading';
+import { toStart } from './records';
 import type { Stream } from './stream';
-import { type Condition, within } from './waiting';
 
-/** Consecutive messages of one partition, which share a place in the queue. */
-interface Run {
-  assignment: number;
-  messages: ConsumeResponse[];
+/** Only bytes limit a stream. A broker decodes a batch twice if the record credit ends within it. */
+const RECORD_CREDIT = 2 ** 31;
+
+export type ConsumeCall = Stream<'ConsumerService/Consume'>;
+
+/** A partition's next message, or none if its last batch still has records. */
+export interface Arrival {
+  reading: Reading;
+  message?: ConsumeResponse;
 }
 
-/** Sorts the messages of one `Consume` stream, returns its credit, and matches commits with their answers. */
+/** One stay of a partition on a stream. Messages of earlier stays have another number or seek id. */
+interface Stay {
+  reading: Reading;
+  seekId: number;
+  assignment?: number;
+}
+
+export const toRequest = ({ place, topicId, position, epoch }: Reading) =>
+  ({ ...place, topicId, start: toStart(position ?? 'earliest'), lastLeaderEpoch: epoch });
+
+/**
+ * Reads a changing set of partitions on one `Consume` stream, each from its position, and returns the stream's credit.
+ *
+ * A group's stream seeks and pauses its partitions. Any other assigns and unassigns them, and drops those of its first
+ * request, which only serve to open it.
+ */
 export class ConsumeStream {
-  /** Changes of the assignment. They overtake records, so that a slow program does not delay its group. */
-  readonly changes: ConsumeResponse[] = [];
-  /** The partitions by their numbers in this stream. */
-  readonly readings = new Map<number, Reading>();
-  readonly #data: Run[] = [];
-  /** Each partition's last run, while that is unread and has only empty batches and ends. */
-  readonly #openRuns = new Map<number, Run>();
-  readonly #commits = new Map<number, (error?: WeirlogError) => void>();
-  #lastCommitId = 0;
-  #owed = { records: 0, bytes: 0 };
+  readonly #inbox = new Inbox();
+  readonly #stays = new Map<Reading, Stay>();
+  readonly #numbered = new Map<number, Stay>();
+  /** The requests that wait for their `assigned`, oldest first. */
+  readonly #assigning: Stay[][] = [[]];
+  #current?: Reading;
+  #lastSeekId = 0;
+  #windowBytes = 0;
+  /** The credit that the broker has, or has used for unread messages. */
+  readonly #granted = { records: 0, bytes: 0 };
+  #ready: boolean;
 
-  constructor(readonly call: Stream<'ConsumerService/Consume'>, private readonly bufferBytes: number, changed: Condition) {
-    call.listen((message) => {
-      if (message.committed) this.#committed(message.committed);
-      else if (message.assigned || message.revoking || message.draining) this.changes.push(message);
-      else if (message.batch || message.endOfPartition || message.problem) this.#enqueue(message);
-      changed.notify();
-    });
-    void call.ended.then((error) => {
-      for (const answer of this.#commits.values()) answer(error);
-      changed.notify();
-    });
+  constructor(readonly call: ConsumeCall, private readonly ofGroup: boolean) {
+    this.#ready = ofGroup;
   }
 
-  /** Returns the next batch, end or problem of a partition. */
-  nextData(): ConsumeResponse | undefined {
-    const run = this.#data.at(0);
-    if (!run) return undefined;
-    if (this.#openRuns.get(run.assignment) === run) this.#openRuns.delete(run.assignment);
-    const message = run.messages.shift();
-    if (run.messages.length === 0) this.#data.shift();
-    this.#owed.records += message?.batch?.recordCount ?? 0;
-    this.#owed.bytes += message?.batch?.records?.length ?? 0;
-    if (this.#owed.bytes >= this.bufferBytes / 4) {
-      this.call.send({ credit: this.#owed });
-      this.#owed = { records: 0, bytes: 0 };
+  /** Partitions can be added. */
+  get isReady(): boolean {
+    return this.#ready;
+  }
+
+  readingOf(assignment: number): Reading | undefined {
+    return this.#numbered.get(assignment)?.reading;
+  }
+
+  receive(message: ConsumeResponse): void {
+    const { assigned, batch, endOfPartition, problem } = message;
+    if (assigned && !this.ofGroup) this.#assigned(assigned);
+    if (batch || endOfPartition || problem) this.#inbox.push(message);
+    if (!batch) return;
+    if (batch.recordCount === 0) this.#release(batch);
+    const reading = this.readingOf(batch.assignment);
+    if (reading) reading.highWatermark = batch.highWatermark;
+  }
+
+  /** Takes a partition that a group's stream is reading already. */
+  adopt(reading: Reading, seekId = 0): void {
+    const stay = { reading, seekId, assignment: reading.assignment };
+    this.#stays.set(reading, stay);
+    this.#numbered.set(stay.assignment, stay);
+  }
+
+  add(readings: Reading[]): void {
+    if (readings.length === 0) return;
+    if (this.ofGroup) return this.#resume(readings);
+    const stays = readings.map((reading) => ({ reading, seekId: 0 }));
+    for (const stay of stays) this.#stays.set(stay.reading, stay);
+    this.#assigning.push(stays);
+    this.call.send({ assign: { partitions: readings.map(toRequest) } });
+  }
+
+  remove(reading: Reading): void {
+    const assignment = this.#stays.get(reading)?.assignment;
+    this.#stays.delete(reading);
+    reading.discard();
+    if (this.#current === reading) this.#current = undefined;
+    if (assignment === undefined) return;
+    this.#numbered.delete(assignment);
+    this.call.send({ [this.ofGroup ? 'pause' : 'unassign']: { assignments: [assignment] } });
+  }
+
+  /** Sets how far the broker may send ahead. Credit cannot be withdrawn, so a smaller window takes effect gradually. */
+  resize(windowBytes: number): void {
+    this.#windowBytes = windowBytes;
+    this.#grant();
+  }
+
+  /** A stream whose partitions are all paused keeps its messages, because they hold up nothing else. */
+  next(): Arrival | undefined {
+    if (this.#isPaused) return undefined;
+    if (this.#current?.hasRecords) return { reading: this.#current };
+    for (let message; (message = this.#inbox.shift());) {
+      const { batch, endOfPartition } = message;
+      if (batch?.recordCount) this.#release(batch);
+      const stay = this.#numbered.get(assignmentOf(message));
+      if (!stay || ((batch ?? endOfPartition)?.seekId ?? stay.seekId) !== stay.seekId) continue;
+      this.#current = stay.reading;
+      return { reading: stay.reading, message };
     }
-    return message;
+    return undefined;
   }
 
-  /** Commits the processed offsets that have changed. */
-  async commit(timeoutMs: number): Promise<void> {
-    const due = [...this.readings.values()].filter(({ processed, committed }) => processed !== committed);
-    if (due.length === 0) return;
-    if (this.call.error) throw this.call.error;
-    const positions = due.map(({ assignment, processed }) => ({ assignment, nextOffset: processed }));
-    const commitId = ++this.#lastCommitId;
-    const answer = new Promise<WeirlogError | undefined>((resolve) => this.#commits.set(commitId, resolve));
-    for (const reading of due) reading.committed = undefined;
-    this.call.send({ commit: { commitId, positions } });
-    const error = await within(answer, timeoutMs, 'the commit').finally(() => this.#commits.delete(commitId));
-    if (error) throw error;
-    if (commitId === this.#lastCommitId) due.forEach((reading, at) => (reading.committed = positions[at].nextOffset));
-  }
-
-  /** Empty batches and ends take no credit, so a run of them keeps only the latest of each kind. */
-  #enqueue(message: ConsumeResponse): void {
-    const { batch, endOfPartition, problem } = message;
-    const { assignment } = (batch ?? endOfPartition ?? problem)!;
-    const mergeable = !problem && !batch?.recordCount;
-    const open = this.#openRuns.get(assignment);
-    if (mergeable && open) {
-      open.messages = [...open.messages.filter((earlier) => (batch ? earlier.endOfPartition : earlier.batch)), message];
-      return;
+  get #isPaused(): boolean {
+    for (const { paused } of this.#stays.keys()) {
+      if (!paused) return false;
     }
-    const run = { assignment, messages: [message] };
-    this.#data.push(run);
-    if (mergeable) this.#openRuns.set(assignment, run);
-    else this.#openRuns.delete(assignment);
+    return this.#stays.size > 0;
   }
 
-  #committed({ commitId, problem }: Committed): void {
-    this.#commits.get(commitId)?.(problem ? fromProblem(problem) : undefined);
+  #resume(readings: Reading[]): void {
+    for (const reading of readings) {
+      const { assignment, position: offset, epoch: lastLeaderEpoch } = reading;
+      // A partition without a position has had only problems, so the broker is still at its start.
+      const seekId = offset === undefined ? 0 : ++this.#lastSeekId;
+      if (seekId > 0) this.call.send({ seek: { assignment, seekId, position: { offset }, lastLeaderEpoch } });
+      this.adopt(reading, seekId);
+    }
+    this.call.send({ resume: { assignments: readings.map(({ assignment }) => assignment) } });
+  }
+
+  #assigned({ partitions }: Assigned): void {
+    const stays = this.#assigning.shift();
+    const unwanted = [];
+    for (const [index, { assignment }] of partitions.entries()) {
+      const stay = stays?.[index];
+      if (stay && this.#stays.get(stay.reading) === stay) this.#numbered.set((stay.assignment = assignment), stay);
+      else unwanted.push(assignment);
+    }
+    if (unwanted.length > 0) this.call.send({ unassign: { assignments: unwanted } });
+    this.#ready = true;
+  }
+
+  #release({ recordCount, creditBytes, records }: Batch): void {
+    this.#granted.records -= recordCount;
+    this.#granted.bytes -= creditBytes ?? records?.length ?? 0;
+    this.#grant();
+  }
+
+  #grant(): void {
+    const bytes = this.#windowBytes - this.#granted.bytes;
+    if (!this.#ready || bytes <= this.#windowBytes / 4) return;
+    this.call.send({ credit: { records: RECORD_CREDIT - this.#granted.records, bytes } });
+    this.#granted.records = RECORD_CREDIT;
+    this.#granted.bytes = this.#windowBytes;
   }
 }

@@ -1,82 +1,47 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Cluster } from './cluster';
+import { type ConsumerOptions, toSettings } from './consumer-options';
 import { closed } from './errors';
-import { demand, noOthers, whole } from './options';
+import { demand, whole } from './options';
 import { type ConsumedRecord, type Position, type TopicPartition, toStart } from './records';
-import { type Settings, Subscription } from './subscription';
+import { Subscription } from './subscription';
 import { onAbort } from './waiting';
 
 /** A loop over buffered records yields this often, or a synchronous body would starve signals, timers and the network. */
 const TURN_MS = 5;
 
-export interface ConsumerOptions {
-  /** Shares the partitions with the other members of this group, and continues at its committed offsets. */
-  group?: string;
-  /** The start position. In a group it applies to partitions without a valid committed offset. Default: `earliest`. */
-  from?: Position;
-  /** Without a group: reads only these partitions. */
-  partitions?: readonly number[];
-  /** Hides the records of open and aborted transactions. */
-  committedOnly?: boolean;
-  /** Ends the loop once the end of each partition was reached. A member without partitions keeps waiting. */
-  untilEnd?: boolean;
-  /** Ends the loop without an error, after the record that is being processed. */
-  signal?: AbortSignal;
-  /** Commits processed records every 5 s, before partitions move, and on closing. Default: true. */
-  autoCommit?: boolean;
-  /** The member keeps its partitions if it restarts under this id within the session timeout. */
-  instanceId?: string;
-  /** How long partitions wait for a member whose broker is gone. Default: 10 s. */
-  sessionTimeoutMs?: number;
-  /** How long the loop's body may take while a partition has to move. Default: 60 s. */
-  rebalanceTimeoutMs?: number;
-  /** How many bytes the broker may send ahead of the loop. Default: 8 MiB. */
-  bufferBytes?: number;
-}
-
-function toSettings(names: string | readonly string[], options: Omit<ConsumerOptions, 'signal' | 'untilEnd'>): Settings {
-  const {
-    group, from = 'earliest', partitions, committedOnly, autoCommit = true, instanceId, sessionTimeoutMs,
-    rebalanceTimeoutMs, bufferBytes = 8 << 20, ...rest
-  } = options;
-  const topics = [...new Set([names].flat())];
-  noOthers(rest);
-  demand(topics.length > 0 && topics.every((topic) => typeof topic === 'string'), 'a consumer needs names of topics');
-  demand(group !== '', 'group must not be empty');
-  demand(!group || !partitions, 'a group assigns the partitions itself: leave out group or partitions');
-  toStart(from);
-  return {
-    topics, group, from, committedOnly, autoCommit, instanceId,
-    partitions: partitions?.map((partition) => whole('a partition', partition)),
-    sessionTimeoutMs: whole('sessionTimeoutMs', sessionTimeoutMs),
-    rebalanceTimeoutMs: whole('rebalanceTimeoutMs', rebalanceTimeoutMs),
-    bufferBytes: whole('bufferBytes', bufferBytes, 1024),
-  };
-}
+const isPlace = (place: TopicPartition) => typeof place?.topic === 'string' && Number.isInteger(place.partition);
 
 /**
  * Reads topics in a `for await` loop. A record counts as processed when the loop asks for the next one. Leaving the
  * loop closes the consumer; after `break` or an exception a group gets the last record again.
  */
 export class Consumer implements AsyncIterable<ConsumedRecord> {
+  readonly #cluster: Cluster;
   readonly #subscription: Subscription;
-  readonly #untilEnd: boolean;
   readonly #onClose: () => void;
   #stopped = false;
   #polling = false;
+  /** The program has records that do not count as processed yet. */
+  #inHand = false;
+  /** The program has left its loop over the last list because of the signal. */
+  #abandoned = false;
   #turnEnd = 0;
+  #endSpan?: () => void;
   #closing?: Promise<void>;
 
   /** @internal */
   constructor(cluster: Cluster, topics: string | readonly string[], options: ConsumerOptions, onClose: () => void) {
-    const { signal, untilEnd = false, ...rest } = options;
-    this.#subscription = new Subscription(cluster, toSettings(topics, rest));
-    this.#untilEnd = untilEnd;
-    const forget = onAbort(signal, () => {
+    this.#cluster = cluster;
+    this.#subscription = new Subscription(cluster, toSettings(topics, options));
+    const forget = onAbort(options.signal, () => {
       this.#stopped = true;
       this.#subscription.changed.notify();
     });
+    const lag = () => this.lag;
+    cluster.counters.lags.add(lag);
     this.#onClose = () => {
+      cluster.counters.lags.delete(lag);
       forget();
       onClose();
     };
@@ -84,7 +49,22 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
 
   /** The partitions that are being read. A partition that was lost and assigned again is a new object. */
   get assignment(): TopicPartition[] {
-    return [...this.#subscription.readings.values()].map(({ place }) => place);
+    return this.#subscription.assignment.readings.map(({ place }) => place);
+  }
+
+  /** The partitions of the {@link assignment} that are paused. */
+  get paused(): TopicPartition[] {
+    return this.#subscription.assignment.readings.filter(({ paused }) => paused).map(({ place }) => place);
+  }
+
+  /** How many offsets of the {@link assignment} have not been returned yet. The partitions' ends may be 5 s old. */
+  get lag(): number {
+    return this.#subscription.assignment.readings.reduce((sum, { lag }) => sum + lag, 0);
+  }
+
+  /** The end of each partition was reached. Neither an empty poll nor a loop that a signal has ended proves that. */
+  get reachedEnd(): boolean {
+    return this.#subscription.reachedEnd;
   }
 
   /** Waits until the consumer is connected. Without a group, `from: 'latest'` then includes all later records. */
@@ -96,24 +76,23 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     this.#checkOpen();
     try {
       for (;;) {
-        const records = (!this.#polling && performance.now() < this.#turnEnd && this.#take(1))
-          || await this.#poll(1, Infinity);
+        const records = this.#takeOne() ?? await this.#poll(1, Infinity);
         if (records.length === 0) return;
-        yield records[0];
+        yield this.#traced(records)[0];
       }
     } finally {
       await this.close();
     }
   }
 
-  /** Iterates over lists of records, each from one partition. */
+  /** Iterates over lists of records, each from one partition. Asking for the next list marks a whole list as processed. */
   async *batches({ maxRecords = 500 } = {}): AsyncGenerator<ConsumedRecord[], void> {
     this.#checkOpen();
     try {
       for (;;) {
         const records = await this.#poll(whole('maxRecords', maxRecords, 1), Infinity);
         if (records.length === 0) return;
-        yield records;
+        yield this.#watched(this.#traced(records));
       }
     } finally {
       await this.close();
@@ -123,15 +102,22 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
   /** Returns the next records, or none after `waitMs`. Unlike a loop, it leaves the consumer open after an error. */
   async poll({ maxRecords = 500, waitMs = 1000 } = {}): Promise<ConsumedRecord[]> {
     this.#checkOpen();
-    return this.#poll(whole('maxRecords', maxRecords, 1), whole('waitMs', waitMs));
+    return this.#watched(this.#traced(await this.#poll(whole('maxRecords', maxRecords, 1), whole('waitMs', waitMs))));
   }
 
-  /** Commits all records that were returned, including the current one. */
+  /**
+   * Commits all records that were returned, including the current one, unless the consumer is closing. If some have
+   * lost their partition meanwhile, it commits the others and throws `PARTITION_NOT_OWNED`, once.
+   */
   async commit(): Promise<void> {
-    this.#checkOpen();
-    demand(this.#subscription.settings.group, 'only a consumer with a group can commit');
-    this.#subscription.confirm();
-    await this.#subscription.commit();
+    const { membership } = this.#subscription;
+    if (!membership?.inListener) this.#checkOpen();
+    demand(membership, 'only a consumer with a group can commit');
+    this.#confirm();
+    await membership.commit().catch((error) => {
+      this.#cluster.counters.failures++;
+      throw error;
+    });
   }
 
   /** Sets the read position of a partition in the {@link assignment}. */
@@ -141,9 +127,23 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     await this.#subscription.seek({ topic, partition }, to);
   }
 
+  /**
+   * Returns no records of these partitions until they are resumed or revoked. Without a list it pauses all partitions,
+   * including later ones. A member must keep asking for records, so that its partitions can move.
+   */
+  pause(partitions?: readonly TopicPartition[]): void {
+    this.#setPaused(true, partitions);
+  }
+
+  /** Continues these partitions, or all, where they were paused. It does nothing after closing, so timers may call it. */
+  resume(partitions?: readonly TopicPartition[]): void {
+    this.#setPaused(false, partitions);
+  }
+
   /** Ends the loop and leaves the group. A record that another task is still processing is not committed. */
   close(): Promise<void> {
     this.#stopped = true;
+    this.#finishSpan();
     return (this.#closing ??= this.#subscription.close().finally(this.#onClose));
   }
 
@@ -153,31 +153,76 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
 
   /** @internal */
   groupOffsets() {
-    this.#checkOpen();
-    const { settings: { group, autoCommit }, memberId, memberEpoch, readings } = this.#subscription;
-    demand(group && !autoCommit, 'write needs a consumer with a group and autoCommit: false');
-    const offsets = [...readings.values()]
-      .filter(({ position }) => position !== undefined)
-      .map(({ place, topicId, position }) => ({ ...place, topicId, nextOffset: position }));
-    return { groupId: group, memberId, memberEpoch, offsets };
+    const { membership, settings } = this.#subscription;
+    // A write on closing may or may not contain the results of the record that has ended the loop.
+    if (!membership?.inListener || this.#inHand) this.#checkOpen();
+    demand(membership && !settings.autoCommit, 'write needs a consumer with a group and autoCommit: false');
+    this.#confirm();
+    return membership.offsets();
   }
 
   /** @internal */
   rewind(): void {
-    this.#subscription.rewind();
+    this.#subscription.membership?.rewind();
+  }
+
+  #setPaused(paused: boolean, places?: readonly TopicPartition[]): void {
+    demand(places === undefined || places?.every?.(isPlace), 'pause and resume take a list of { topic, partition }');
+    this.#subscription.setPaused(paused, places);
+  }
+
+  /** A closing consumer confirms nothing, because the current record's handler may have failed. */
+  #confirm(): void {
+    if (this.#closing) return;
+    this.#inHand = false;
+    this.#subscription.confirm();
+  }
+
+  /** A `break` at the signal leaves only the inner loop. The outer one then asks for more, which must confirm nothing. */
+  #watched(records: ConsumedRecord[]): ConsumedRecord[] {
+    const { group, signal } = this.#subscription.settings;
+    if (!group || !signal || records.length === 0) return records;
+    const leave = () => {
+      this.#abandoned = signal.aborted;
+      return { done: true };
+    };
+    return Object.defineProperty(records, Symbol.iterator, { value: () => Object.assign(records.values(), { return: leave }) });
+  }
+
+  #traced(records: ConsumedRecord[]): ConsumedRecord[] {
+    if (records.length > 0) this.#endSpan = this.#cluster.tracing?.process(records, this.#subscription.settings.group);
+    return records;
+  }
+
+  #askedForMore(): void {
+    this.#finishSpan();
+    if (!this.#abandoned) this.#confirm();
+  }
+
+  #finishSpan(): void {
+    this.#endSpan?.();
+    this.#endSpan = undefined;
+  }
+
+  #takeOne(): ConsumedRecord[] | undefined {
+    return !this.#polling && performance.now() < this.#turnEnd ? this.#take(1) : undefined;
   }
 
   /** Returns the records at hand, none if the consumer has stopped, or `undefined` if it must wait. */
   #take(max: number): ConsumedRecord[] | undefined {
-    this.#subscription.confirm();
-    return this.#stopped ? [] : this.#subscription.readable()?.take(max);
+    this.#askedForMore();
+    if (this.#stopped) return [];
+    const records = this.#subscription.readable()?.take(max);
+    this.#inHand = records !== undefined;
+    this.#cluster.counters.recordsReceived += records?.length ?? 0;
+    return records;
   }
 
   async #poll(max: number, waitMs: number): Promise<ConsumedRecord[]> {
     demand(!this.#polling, 'another task is reading from this consumer: give each task its own');
     this.#polling = true;
     try {
-      this.#subscription.confirm();
+      this.#askedForMore();
       if (performance.now() >= this.#turnEnd) {
         await nextTurn();
         this.#turnEnd = performance.now() + TURN_MS;
@@ -185,20 +230,18 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
       for (const deadline = performance.now() + waitMs; ;) {
         const records = this.#take(max);
         if (records) return records;
-        if (this.#untilEnd && this.#reachedEnd) return [];
+        if (this.#subscription.settings.untilEnd && this.reachedEnd) return [];
         const step = this.#subscription.step();
         const leftMs = deadline - performance.now();
         if (!step && leftMs <= 0) return [];
         await (step || this.#subscription.changed.wait(leftMs));
       }
+    } catch (error) {
+      this.#cluster.counters.failures++;
+      throw error;
     } finally {
       this.#polling = false;
     }
-  }
-
-  get #reachedEnd(): boolean {
-    const { readings } = this.#subscription;
-    return readings.size > 0 && [...readings.values()].every(({ reachedEnd }) => reachedEnd);
   }
 
   #checkOpen(): void {

@@ -10,7 +10,8 @@ export type { GroupDescription, Groups, TopicDescription, TopicOptions, Topics }
 export type { AppendOptions, FetchOptions, WriteOptions, Written } from './client';
 export type { Metrics } from './metrics';
 export type { ClientOptions, TlsContents, TlsOptions } from './options';
-export type { Consumer, ConsumerOptions } from './consumer';
+export type { Consumer } from './consumer';
+export type { ConsumerOptions, RebalanceListener } from './consumer-options';
 export type { Outcome, Reason } from './errors';
 export type { Acknowledgement, Producer, ProducerOptions } from './producer';
 export type { QueueOptions } from './queue-creation';

@@ -1,3 +1,4 @@
+import { decodeColumns } from './columns';
 import type { Batch } from './contract';
 import type { WeirlogError } from './errors';
 import { isTransient } from './problems';
@@ -6,98 +7,129 @@ import { type ConsumedRecord, decodeRecords, type TopicPartition } from './recor
 /** An idle partition sends nothing when it has recovered, so a problem after this time counts as a new one. */
 const RECOVERED_MS = 60_000;
 
+export const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`;
+
 /** A consumer's place in one partition. It does no I/O. */
 export class Reading {
-  /** The partition's number in the current stream. */
-  assignment?: number;
+  /** The partition's number in its group's stream. */
+  assignment = 0;
+  /** The leader epoch of the record before `position`, by which brokers detect a truncation (KIP-320). */
+  epoch?: number;
   /** The program has processed everything before this offset. */
   processed?: number;
+  processedEpoch?: number;
   committed?: number;
-  /** Only batches with this seek id are accepted. */
-  seekId = 0;
-  /** The partition's end was reached since the last seek. */
-  reachedEnd = false;
+  /** The end of the returned records that no commit has covered yet. */
+  uncommittedEnd?: number;
+  /** The broker's estimate of the first offset, which serves the lag until `position` is known. */
+  startOffset?: number;
+  highWatermark = 0;
+  /** The leader's end of the partition, once it was looked up. A follower may report an earlier one. */
+  leaderEnd?: number;
+  paused = false;
   /** Transient failures since the last batch. */
   failures = 0;
   #failingSince = 0;
   #failedAt = 0;
   /** The position comes from a broker, so a leader whose log ends earlier is probably catching up. */
-  #proven = false;
+  #proven: boolean;
+  /** The lowest end that a broker has reported since the last seek. */
+  #end = Infinity;
   #records: ConsumedRecord[] = [];
   #taken = 0;
   #batchEnd = 0;
+  #batchEpoch?: number;
 
   /** @param position the next offset to return; `undefined` until the broker has sent something */
-  constructor(readonly place: TopicPartition, readonly topicId: Buffer, public position?: number) {}
+  constructor(readonly place: TopicPartition, readonly topicId: Buffer, public position?: number) {
+    this.#proven = position === undefined;
+  }
 
   get hasRecords(): boolean {
     return this.#taken < this.#records.length;
   }
 
-  get isSeeking(): boolean {
-    return this.seekId > 0 && !this.#proven;
+  /** The partition's end was reached since the last seek. */
+  get reachedEnd(): boolean {
+    return this.position !== undefined && this.position >= Math.max(this.#end, this.leaderEnd ?? 0);
+  }
+
+  get lag(): number {
+    return Math.max(0, this.highWatermark - (this.position ?? this.startOffset ?? Infinity));
   }
 
   load(batch: Batch): void {
-    if (batch.seekId !== this.seekId) {
-      // Any end that came before this batch was older than the seek too.
-      this.#proven = this.reachedEnd = false;
-      return;
-    }
-    this.#records = decodeRecords(this.place, batch.records);
+    this.#records = batch.columns ? decodeColumns(this.place, batch, batch.columns) : decodeRecords(this.place, batch.records);
     this.#taken = 0;
     this.#batchEnd = batch.nextOffset;
-    this.#advance(this.hasRecords ? this.#records[0].offset : batch.nextOffset);
+    this.#batchEpoch = batch.leaderEpoch;
+    // The position stays before a gap, because the offsets in the gap may lie beyond its epoch.
+    this.#served(batch.baseOffset, batch.highWatermark);
+    if (!this.hasRecords) this.#advance();
   }
 
   take(max: number): ConsumedRecord[] {
     const records = this.#records.slice(this.#taken, this.#taken + max);
     this.#taken += records.length;
-    this.position = this.hasRecords ? this.#records[this.#taken].offset : this.#batchEnd;
-    if (!this.hasRecords) this.#records = [];
+    this.#advance();
+    this.uncommittedEnd = this.position;
     return records;
   }
 
-  /** Handles the end of the partition. It carries no seek id, so after a seek it may be outdated. */
+  confirm(): void {
+    this.processed = this.position;
+    this.processedEpoch = this.epoch;
+  }
+
+  /** Handles the end of the partition. One at another position was sent before a seek. */
   ended(offset: number): void {
-    if (this.isSeeking && offset !== this.position) return;
-    this.#advance(offset);
-    this.reachedEnd = true;
+    if (offset === (this.position ?? offset)) this.#served(offset, offset);
   }
 
   seek(offset: number): void {
-    this.#records = [];
+    this.discard();
     this.position = offset;
+    this.epoch = this.leaderEnd = undefined;
+    this.uncommittedEnd &&= Math.min(this.uncommittedEnd, offset);
     this.#proven = false;
-    this.reachedEnd = false;
-    this.seekId++;
+    this.#end = Infinity;
   }
 
-  /** Forgets a stream and its unread records, which the next stream sends again. */
-  detach(): void {
+  /** Forgets the unread records, which the next stream sends again. */
+  discard(): void {
     this.#records = [];
-    this.assignment = undefined;
-    this.seekId = 0;
   }
 
   /** Decides how to react to an error of the partition. */
-  failed(error: WeirlogError, now: number, timeoutMs: number): 'ignore' | 'retry' | 'fail' {
-    const outOfRange = error.reason === 'OFFSET_OUT_OF_RANGE';
-    const offset = Number(error.metadata.offset);
-    if (outOfRange && this.seekId > 0 && offset !== this.position) return 'ignore';
-    const behind = outOfRange && offset > Number(error.metadata.high_watermark)
-      && (this.#proven || this.position === undefined);
+  failed(error: WeirlogError, now: number, timeoutMs: number): 'retry' | 'fail' {
     if (now - this.#failedAt > RECOVERED_MS) this.failures = 0;
     this.#failedAt = now;
     if (this.failures++ === 0) this.#failingSince = now;
-    if ((behind || isTransient(error)) && now - this.#failingSince < timeoutMs) return 'retry';
+    if (this.#mayPass(error) && now - this.#failingSince < timeoutMs) return 'retry';
     this.failures = 0;
+    this.#end = Infinity;
     return 'fail';
   }
 
-  #advance(position: number): void {
-    this.position = position;
+  /** Problems carry no seek id, so one that does not fit the position was sent before a seek. */
+  #mayPass(error: WeirlogError): boolean {
+    const { reason, metadata } = error;
+    if (reason === 'TRUNCATED') return Number(metadata.end_offset) >= (this.position ?? Infinity);
+    if (reason !== 'OFFSET_OUT_OF_RANGE') return isTransient(error);
+    const offset = Number(metadata.offset);
+    return offset !== (this.position ?? offset) || (this.#proven && offset > Number(metadata.high_watermark));
+  }
+
+  #served(offset: number, end: number): void {
+    this.position ??= offset;
+    this.#end = Math.min(this.#end, end);
     this.#proven = true;
     this.failures = 0;
+  }
+
+  #advance(): void {
+    this.position = this.hasRecords ? this.#records[this.#taken].offset : this.#batchEnd;
+    this.epoch = this.#batchEpoch;
+    if (!this.hasRecords) this.discard();
   }
 }

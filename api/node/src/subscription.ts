@@ -1,87 +1,70 @@
+import { Assignment } from './assignment';
 import type { Cluster } from './cluster';
-import { ConsumeStream } from './consume-stream';
-import type { Assigned, ConsumeResponse, Revoking } from './contract';
-import { asFailure, closed, failure, type WeirlogError } from './errors';
+import { type Arrival, toRequest } from './consume-stream';
+import { type Settings, toInitial } from './consumer-options';
+import { amended, asFailure, closed, failure, type WeirlogError } from './errors';
+import { Membership } from './membership';
 import { locate } from './partitions';
 import { backoffMs, fromProblem, isTransient } from './problems';
-import { Reading } from './reading';
-import { type Position, type TopicPartition, toStart } from './records';
-import { Condition, lifetime, pause } from './waiting';
-import { fromMillis, isolation, toMillis } from './wire';
+import { keyOf, Reading } from './reading';
+import type { Position, TopicPartition } from './records';
+import { Routes } from './routes';
+import { Condition, lifetime, onAbort, pause } from './waiting';
 
 const COMMIT_INTERVAL_MS = 5000;
+const LAG_INTERVAL_MS = 5000;
 
-export interface Settings {
-  topics: string[];
-  from: Position;
-  autoCommit: boolean;
-  bufferBytes: number;
-  partitions?: readonly number[];
-  committedOnly?: boolean;
-  group?: string;
-  instanceId?: string;
-  sessionTimeoutMs?: number;
-  rebalanceTimeoutMs?: number;
-}
-
-const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`;
-
-const toRequest = ({ place, topicId, position }: Reading) =>
-  ({ ...place, topicId, start: toStart(position ?? 'earliest') });
-
-/**
- * Keeps a consumer's partitions across streams. Without a group a new stream continues at the positions. In a group it
- * continues as the same member, at the committed offsets.
- *
- * Partitions are released only in {@link step}, when the program has asked for more records.
- */
+/** Keeps a consumer connected, and moves its partitions on as their messages arrive. */
 export class Subscription {
-  readonly readings = new Map<string, Reading>();
+  readonly assignment = new Assignment();
   readonly changed = new Condition();
-  memberId = '';
-  memberEpoch = 0;
+  readonly membership?: Membership;
   readonly #life = lifetime();
-  readonly #timer: NodeJS.Timeout;
   /** The partitions that have moved since the last confirmation. */
-  readonly #moved = new Set<Reading>();
-  #stream?: ConsumeStream;
+  readonly #moved: Reading[] = [];
+  #routes?: Routes;
   #current?: Reading;
   #opening?: Promise<void>;
   #openingError?: WeirlogError;
-  #inUpkeep = false;
   #losses = 0;
 
   constructor(private readonly cluster: Cluster, readonly settings: Settings) {
-    const intervalMs = settings.group ? COMMIT_INTERVAL_MS : cluster.metadataMaxAgeMs;
-    this.#timer = setInterval(() => {
-      if (this.#inUpkeep) return;
-      this.#inUpkeep = true;
-      void (settings.group ? this.#autoCommit() : this.#grow()).finally(() => (this.#inUpkeep = false));
-    }, intervalMs).unref();
+    if (settings.group) {
+      const membership = (this.membership = new Membership(cluster, settings, this.assignment));
+      this.#repeat(COMMIT_INTERVAL_MS, () => membership.autoCommit());
+    }
+    this.#repeat(cluster.metadataMaxAgeMs, () => this.#refresh());
+    this.#repeat(LAG_INTERVAL_MS, () => this.#measureLag());
     this.#reopen(0);
+  }
+
+  /** Each partition's end was reached, and no change of the assignment is waiting. */
+  get reachedEnd(): boolean {
+    return this.assignment.reachedEnd && !this.membership?.hasChanges && this.#unverified().length === 0;
   }
 
   /** Returns the partition whose records are next, unless a change must be handled first. */
   readable(): Reading | undefined {
-    const stream = this.#stream;
-    if (!this.#current?.hasRecords || !stream || stream.call.error || stream.changes.length > 0) return undefined;
-    this.#moved.add(this.#current);
-    return this.#current;
+    const reading = this.#current;
+    if (!reading?.hasRecords || reading.paused || this.#routes?.call.error || this.membership?.hasChanges) return undefined;
+    this.#moved.push(reading);
+    return reading;
   }
 
   /** Marks all records that were returned as processed. */
   confirm(): void {
-    for (const reading of this.#moved) reading.processed = reading.position;
-    this.#moved.clear();
+    while (this.#moved.length > 0) this.#moved.pop()!.confirm();
   }
 
   /** Handles one event while nothing is readable. Returns `false` if there was none. */
   step(): false | Promise<void> {
-    const stream = this.#stream;
-    if (stream?.call.error) return Promise.resolve(this.#lost(stream, stream.call.error));
-    if (stream) {
-      const message = stream.changes.shift() ?? stream.nextData();
-      return message ? this.#handle(stream, message) : false;
+    const routes = this.#routes;
+    if (routes?.call.error) return this.#lost(routes, routes.call.error);
+    if (routes) {
+      if (this.membership?.hasChanges) return this.membership.step(routes);
+      if (this.#unverified().length > 0) return this.#verifyEnds();
+      const arrival = routes.next();
+      return arrival ? this.#handle(routes, arrival) : false;
     }
     const error = this.#openingError;
     this.#openingError = undefined;
@@ -95,33 +78,36 @@ export class Subscription {
     if (this.#openingError) throw this.#openingError;
   }
 
-  async commit(): Promise<void> {
-    await this.#stream?.commit(this.cluster.timeoutMs);
-  }
-
   async seek(place: TopicPartition, to: Position): Promise<void> {
     const [offset] = await this.#locate([place], to);
     while (this.#opening) await this.#opening;
-    const reading = this.readings.get(keyOf(place));
+    const reading = this.assignment.get(place);
     if (!reading) throw failure('PARTITION_NOT_OWNED', `${keyOf(place)} is not in this consumer's assignment`);
     reading.seek(offset);
-    this.#moved.add(reading);
-    this.#sendSeek(reading);
+    this.#moved.push(reading);
+    this.#routes?.restart(reading);
   }
 
-  /** Makes a member join again, and read from the group's offsets. */
-  rewind(): void {
-    this.#stream?.call.cancel(failure('STALE_MEMBER_EPOCH', 'a write has failed: keep reading, its records come again'));
+  setPaused(paused: boolean, places?: readonly TopicPartition[]): void {
+    this.assignment.setPaused(paused, places);
+    this.#routes?.updateSoon();
   }
 
   async close(): Promise<void> {
-    clearInterval(this.#timer);
     this.#life.abort(closed('consumer'));
     this.changed.notify();
     await this.#opening;
-    await this.#autoCommit();
-    if (this.settings.group) await this.#stream?.call.finish();
-    this.#stream?.call.cancel();
+    await this.membership?.leave();
+    this.#routes?.call.cancel();
+  }
+
+  /** Runs a task periodically. The stream reports failures that last, so those of the task are ignored. */
+  #repeat(intervalMs: number, task: () => Promise<unknown>): void {
+    let running: Promise<unknown> | undefined;
+    const timer = setInterval(() => {
+      running ??= task().catch(() => {}).finally(() => (running = undefined));
+    }, intervalMs).unref();
+    onAbort(this.#life.signal, () => clearInterval(timer));
   }
 
   #reopen(delayMs: number): void {
@@ -134,145 +120,124 @@ export class Subscription {
   }
 
   async #open(delayMs: number): Promise<void> {
-    const { group, committedOnly, bufferBytes } = this.settings;
+    const { cluster, settings, membership, assignment } = this;
     const { signal } = this.#life;
     await pause(delayMs, signal);
-    if (!group && this.readings.size === 0) await this.#discover(this.settings.from);
+    if (!membership && assignment.readings.length === 0) await this.#discover(settings.from);
     const initial = {
-      ...(group ? this.#membership() : { partitions: { partitions: [...this.readings.values()].map(toRequest) } }),
-      clientId: this.cluster.clientId,
-      isolation: isolation(committedOnly),
-      // The record credit never runs out first, because each record has several bytes.
-      credit: { records: bufferBytes, bytes: bufferBytes },
-      maxBatchBytes: Math.min(1 << 20, bufferBytes >> 1),
-    } as const;
+      ...toInitial(cluster.clientId, settings),
+      ...(membership?.request() ?? { partitions: { partitions: assignment.readings.map(toRequest) } }),
+    };
     const [call, answer] =
-      await this.cluster.retry((broker, limits) => broker.open('ConsumerService/Consume', { initial }, limits), { signal });
-    this.memberId = answer.initial?.memberId ?? '';
-    this.memberEpoch = 0;
-    this.#stream = new ConsumeStream(call, bufferBytes, this.changed);
+      await cluster.retry((broker, limits) => broker.open('ConsumerService/Consume', { initial }, limits), { signal });
+    const routes = (this.#routes = new Routes(cluster, settings, call, answer.initial?.brokerId, this.changed));
+    membership?.joined(routes, answer.initial?.memberId ?? '');
+    for (const reading of assignment.readings) routes.add(reading);
+    call.listen((message) => {
+      membership?.receive(message);
+      routes.receive(message);
+    });
   }
 
-  #membership() {
-    const { group: groupId, topics, from, instanceId, sessionTimeoutMs, rebalanceTimeoutMs } = this.settings;
-    const timeouts = { sessionTimeout: fromMillis(sessionTimeoutMs), rebalanceTimeout: fromMillis(rebalanceTimeoutMs) };
-    return { group: { groupId, topics, instanceId, memberId: this.memberId, ...timeouts }, start: toStart(from) };
+  async #refresh(): Promise<void> {
+    const [first] = this.assignment.readings;
+    if (!first || !this.#routes) return;
+    // A member only needs to learn of added brokers, because the client connects to no unknown address.
+    await (this.membership ? this.cluster.leaders(first.place.topic, { signal: this.#life.signal }) : this.#discover('earliest'));
   }
 
-  /** Adds the partitions that are not read yet. Their start is looked up once, so a new stream cannot move it. */
-  async #discover(from: Position): Promise<Reading[]> {
+  /** Learns the leaders, and adds new partitions. Their start is looked up once, so a new stream cannot move it. */
+  async #discover(from: Position): Promise<void> {
     const added = [];
     for (const topic of this.settings.topics) {
       const { topicId, partitions } = await this.cluster.leaders(topic, { signal: this.#life.signal });
+      for (const { partition, leader } of partitions) this.#routes?.setLeader({ topic, partition }, leader);
       const places = (this.settings.partitions ?? partitions.map(({ partition }) => partition))
         .map((partition) => ({ topic, partition }))
-        .filter((place) => !this.readings.has(keyOf(place)));
+        .filter((place) => !this.assignment.get(place));
       const offsets = from === 'earliest' ? [] : await this.#locate(places, from);
       added.push(...places.map((place, index) => new Reading(place, topicId, offsets[index])));
     }
-    for (const reading of added) this.readings.set(keyOf(reading.place), reading);
-    return added;
+    for (const reading of added) {
+      this.assignment.add(reading);
+      this.#routes?.add(reading);
+    }
   }
 
-  async #grow(): Promise<void> {
-    const stream = this.#stream;
-    if (!stream || this.settings.partitions) return;
-    // The stream reports lasting failures, and the next interval tries again.
-    const added = await this.#discover('earliest').catch(() => []);
-    if (added.length === 0) return;
-    if (stream === this.#stream) return stream.call.send({ assign: { partitions: added.map(toRequest) } });
-    // A stream that opened meanwhile may lack the added partitions.
-    await this.#opening;
-    this.#stream?.call.cancel();
+  /** Batches carry the high watermark, but a consumer that is paused or stuck receives none. */
+  async #measureLag(): Promise<void> {
+    const { readings } = this.assignment;
+    if (!readings.some(({ paused, lag, reachedEnd }) => paused || lag > 0 || !reachedEnd)) return;
+    try {
+      const ends = await this.#locate(readings.map(({ place }) => place), 'latest');
+      readings.forEach((reading, index) => (reading.highWatermark = ends[index]));
+    } catch (error) {
+      // The stream itself waits silently for a leader.
+      if (asFailure(error).reason === 'NO_LEADER') this.cluster.warn('a consumer is still waiting', error);
+    }
   }
 
-  #lost(stream: ConsumeStream, error: WeirlogError): void {
-    // After any other error the ended stream stays, so that each further poll throws it too.
-    if (!isTransient(error) && error.reason !== 'STALE_MEMBER_EPOCH' && error.reason !== 'UNKNOWN_MEMBER') throw error;
-    this.cluster.failed(stream.call.address, error);
-    this.#stream = undefined;
-    for (const reading of this.readings.values()) reading.detach();
-    if (this.settings.group) this.readings.clear();
+  /** Returns the partitions that may have ended only at a follower, once all have ended. */
+  #unverified(): Reading[] {
+    if (!this.settings.rack || !this.settings.untilEnd || !this.assignment.reachedEnd) return [];
+    return this.assignment.readings.filter(({ leaderEnd }) => leaderEnd === undefined);
+  }
+
+  async #verifyEnds(): Promise<void> {
+    const readings = this.#unverified();
+    const ends = await this.#locate(readings.map(({ place }) => place), 'latest').catch((error) => {
+      if (!this.#life.signal.aborted) throw error;
+    });
+    ends?.forEach((end, index) => (readings[index].leaderEnd = end));
+  }
+
+  async #lost(routes: Routes, error: WeirlogError): Promise<void> {
+    const mayPass = isTransient(error) || error.reason === 'STALE_MEMBER_EPOCH' || error.reason === 'UNKNOWN_MEMBER';
+    for (const reading of this.assignment.readings) reading.discard();
+    await (mayPass ? this.membership?.lose() : this.membership?.reportLost());
+    // The ended stream stays, so that each further poll or commit throws the error too.
+    if (!mayPass) throw error;
+    this.cluster.counters.retries++;
+    this.cluster.failed(routes.call.address, error);
+    this.#routes = undefined;
     this.#reopen(backoffMs(++this.#losses, error));
   }
 
-  async #handle(stream: ConsumeStream, message: ConsumeResponse): Promise<void> {
-    const { assigned, revoking, draining, batch, endOfPartition, problem } = message;
-    if (assigned) return this.#assigned(stream, assigned);
-    if (revoking) return this.#revoke(stream, revoking);
-    if (draining) {
-      await this.#autoCommit();
-      this.memberId = '';
-      return stream.call.finish();
+  async #handle(routes: Routes, { reading, message }: Arrival): Promise<void> {
+    if (message?.problem) return this.#recover(routes, reading, fromProblem(message.problem.problem));
+    try {
+      if (message?.batch) reading.load(message.batch);
+    } catch (cause) {
+      // A later batch must not take the place of this one.
+      return routes.call.cancel(failure('BATCH_MALFORMED', `records of ${keyOf(reading.place)} are malformed`, { cause }));
     }
-    const reading = stream.readings.get((batch ?? endOfPartition ?? problem)!.assignment);
-    if (!reading) return;
-    if (problem) return this.#recover(stream, reading, fromProblem(problem.problem));
-    if (batch) reading.load(batch);
-    if (endOfPartition) reading.ended(endOfPartition.nextOffset);
+    if (message?.endOfPartition) reading.ended(message.endOfPartition.nextOffset);
     this.#current = reading;
-    this.#moved.add(reading);
+    this.#moved.push(reading);
     this.#losses = 0;
   }
 
-  #assigned(stream: ConsumeStream, { partitions, memberEpoch }: Assigned): void {
-    this.memberEpoch = Math.max(this.memberEpoch, memberEpoch);
-    for (const { topic, partition, topicId, assignment } of partitions) {
-      const place = { topic, partition };
-      const reading = this.readings.get(keyOf(place)) ?? new Reading(place, topicId);
-      reading.assignment = assignment;
-      this.readings.set(keyOf(place), reading);
-      stream.readings.set(assignment, reading);
-      if (reading.seekId > 0) this.#sendSeek(reading);
+  async #recover(routes: Routes, reading: Reading, error: WeirlogError): Promise<void> {
+    const { group, from, topics } = this.settings;
+    // The group is about to revoke a deleted topic that only its pattern has matched.
+    const retries = reading.failed(error, performance.now(), this.cluster.timeoutMs) === 'retry'
+      || (error.reason === 'UNKNOWN_TOPIC' && !topics.includes(reading.place.topic));
+    if (retries || isTransient(error)) {
+      this.cluster.counters.retries++;
+      routes.restart(reading, backoffMs(reading.failures, error));
     }
-  }
-
-  async #revoke(stream: ConsumeStream, { assignments, deadline }: Revoking): Promise<void> {
-    const stillOwned = toMillis(deadline) > 0;
-    if (stillOwned) await this.#autoCommit();
-    for (const assignment of assignments) {
-      const reading = stream.readings.get(assignment);
-      if (!reading) continue;
-      reading.detach();
-      stream.readings.delete(assignment);
-      this.readings.delete(keyOf(reading.place));
-    }
-    if (stillOwned) stream.call.send({ revoked: { assignments } });
-  }
-
-  async #recover(stream: ConsumeStream, reading: Reading, error: WeirlogError): Promise<void> {
-    const decision = reading.failed(error, performance.now(), this.cluster.timeoutMs);
-    if (decision === 'retry' || isTransient(error)) {
-      setTimeout(() => this.#resume(reading), backoffMs(reading.failures, error)).unref();
-    }
-    if (decision !== 'fail') return;
-    const { group, from } = this.settings;
+    if (retries) return;
     const truncated = error.reason === 'TRUNCATED';
-    if (!group || !(truncated || (error.reason === 'OFFSET_OUT_OF_RANGE' && typeof from !== 'number'))) throw error;
+    if (!group || !(truncated || (error.reason === 'OFFSET_OUT_OF_RANGE' && typeof from !== 'number'))) {
+      const { topic, partition } = reading.place;
+      throw amended(error, { metadata: { topic, partition: `${partition}`, ...error.metadata } });
+    }
     const to = truncated ? Number(error.metadata.end_offset) : from;
     this.cluster.warn(`group ${group} continues in ${keyOf(reading.place)} at ${String(to)}`, error);
-    await this.seek(reading.place, to).catch((cause) => stream.call.cancel(asFailure(cause)));
-  }
-
-  #resume(reading: Reading): void {
-    if (reading.assignment === undefined) return;
-    if (!reading.isSeeking) return this.#stream?.call.send({ resume: { assignments: [reading.assignment] } });
-    // After a failed seek, brokers before 0.3.0 resume at the old position.
-    reading.seekId++;
-    this.#sendSeek(reading);
-  }
-
-  #sendSeek({ assignment, seekId, position: offset }: Reading): void {
-    if (assignment !== undefined) this.#stream?.call.send({ seek: { assignment, seekId, position: { offset } } });
+    await this.seek(reading.place, to).catch((cause) => routes.call.cancel(asFailure(cause)));
   }
 
   #locate(places: TopicPartition[], at: Position): Promise<number[]> {
     return locate(this.cluster, places, at, { committedOnly: this.settings.committedOnly, signal: this.#life.signal });
-  }
-
-  async #autoCommit(): Promise<void> {
-    const { group, autoCommit } = this.settings;
-    if (!group || !autoCommit) return;
-    await this.commit().catch((error) => this.cluster.warn(`group ${group} could not commit`, error));
   }
 }

@@ -3,12 +3,10 @@ import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import * as imported from 'weirlog';
-import { ConsumeStream } from '../dist/consume-stream.js';
 import { failure } from '../dist/errors.js';
 import { crc32c, keyHash } from '../dist/hashes.js';
 import { Counters } from '../dist/metrics.js';
 import { Producer } from '../dist/producer.js';
-import { Reading } from '../dist/reading.js';
 import { scram } from '../dist/scram.js';
 import { WorkLedger } from '../dist/work-ledger.js';
 import { numbers } from './support.mjs';
@@ -119,43 +117,4 @@ test('ready() waits until a refused record fits', async () => {
   assert.equal((await send(7000)).reason, 'BUFFER_FULL');
   await producer.ready();
   assert.notEqual((await send(7000)).reason, 'BUFFER_FULL');
-});
-
-test('only problems in a row fail a partition', () => {
-  const reading = new Reading({}, null, 5);
-  const decisions = [0, 3600, 3620, 3640].map((second) => reading.failed(failure('NO_LEADER', ''), second * 1000, 30_000));
-  assert.deepEqual(decisions, ['retry', 'retry', 'retry', 'fail']);
-});
-
-test('ends that are older than a seek do not move the position', () => {
-  const reading = new Reading({}, null, 5);
-  reading.seek(10);
-  reading.ended(10);
-  reading.load({ seekId: 0, nextOffset: 20 });
-  reading.ended(20);
-  assert.deepEqual([reading.position, reading.reachedEnd], [10, false]);
-});
-
-test('a stalled consumer merges empty batches and ends, but not across records or problems', () => {
-  let receive;
-  const call = { listen: (listener) => (receive = listener), ended: new Promise(() => {}) };
-  const stream = new ConsumeStream(call, 1000, { notify() {} });
-  const skipped = (assignment, nextOffset) =>
-    [{ batch: { assignment, nextOffset, recordCount: 0 } }, { endOfPartition: { assignment, nextOffset } }];
-  const abort = (from, to) => {
-    for (let offset = from; offset <= to; offset++) [...skipped(1, offset), ...skipped(2, offset)].forEach(receive);
-  };
-  const expectQueued = (...messages) => {
-    for (const message of [...messages, undefined]) assert.deepEqual(stream.nextData(), message);
-  };
-  const records = { batch: { assignment: 1, nextOffset: 101, recordCount: 1, records: Buffer.alloc(9) } };
-  const problem = { problem: { assignment: 1 } };
-  abort(1, 100);
-  receive(records);
-  abort(102, 200);
-  receive(problem);
-  abort(201, 300);
-  expectQueued(...skipped(1, 100), ...skipped(2, 300), records, ...skipped(1, 200), problem, ...skipped(1, 300));
-  abort(301, 400);
-  expectQueued(...skipped(1, 400), ...skipped(2, 400));
 });

@@ -45,7 +45,7 @@ export async function listen(t, serve) {
     sockets.forEach((socket) => socket.destroy());
   };
   t.after(stop);
-  return { address: `127.0.0.1:${server.address().port}`, stop };
+  return { address: `127.0.0.1:${server.address().port}`, stop, sockets };
 }
 
 /** Gives the broker a second address, which a test can take away. */

@@ -62,6 +62,20 @@ brokerTest('a trace runs from send, write and put through a worker to a reader',
   assert.equal(client.metrics().recordsSent, 6);
 });
 
+brokerTest('the span of a record or list ends with its turn in the loop', {}, async ({ t, topic }) => {
+  const client = tracingClient(t);
+  const name = `process ${topic}`;
+  for (const value of ['a', 'b']) await client.producer().send(topic, { value });
+  for await (const { offset } of client.consumer(topic, { group: topic })) {
+    assert.equal(spans(name).length, offset);
+    if (offset === 1) break;
+  }
+  assert.deepEqual(parents(name), ids(`send ${topic}`));
+  assert.equal(spans(name)[0].attributes['messaging.consumer.group.name'], topic);
+  for await (const records of client.consumer(topic, { untilEnd: true }).batches()) assert.equal(records.length, 2);
+  assert.deepEqual(spans(name)[2].links.map((link) => link.context.spanId), ids(`send ${topic}`));
+});
+
 brokerTest('spans name the failures of sends and handlers', {}, async ({ t, topic, fill }) => {
   const client = tracingClient(t);
   await Promise.all([client.queues.create(topic, { deadTopic: '' }), fill(['v'])]);

@@ -1,0 +1,142 @@
+// Three brokers that serve one partition from a list, so that a test decides on leaders, leases and truncations.
+import { promisify } from 'node:util';
+import grpc from '@grpc/grpc-js';
+import protobuf from 'protobufjs';
+import { descriptor } from '../dist/contract.js';
+
+const root = protobuf.Root.fromJSON(JSON.parse(descriptor));
+const type = (name) => root.lookupType(`weirlog.v1.${name}`);
+const encode = (name, message) => type(name).encode(type(name).fromObject(message)).finish();
+const decode = (name, bytes) => type(name).toObject(type(name).decode(bytes), { longs: Number, enums: String });
+
+export const PLACE = { topic: 't', partition: 0 };
+const topicId = Buffer.alloc(16);
+
+class ScriptedCluster {
+  /** The leader epoch of each record. Its value is the id of the broker that serves it. */
+  log = [];
+  leader = 0;
+  /** The `id` of a broker that serves readers with a rack, and the `end` of its log. */
+  follower;
+  committed = { nextOffset: 0 };
+  addresses = [];
+  servers = [];
+  streams = new Set();
+
+  /** Sets fields, and lets the streams react. */
+  change(fields = {}) {
+    Object.assign(this, fields);
+    for (const stream of this.streams) {
+      for (const [assignment, cursor] of stream.cursors) {
+        if (stream.hasCredit && !cursor.paused && !cursor.halted) this.#serve(stream, assignment, cursor);
+      }
+    }
+  }
+
+  append(count, epoch = 0) {
+    this.change({ log: [...this.log, ...Array(count).fill(epoch)] });
+  }
+
+  /** Returns the ids of the brokers at which the partition is being read. */
+  get readAt() {
+    return [...this.streams].filter(({ cursors }) => [...cursors.values()].some(({ paused }) => !paused)).map(({ id }) => id);
+  }
+
+  tellMember(message) {
+    [...this.streams].find(({ initial }) => initial.group).call.write(message);
+  }
+
+  disconnect() {
+    for (const { call } of this.streams) call.emit('error', { code: grpc.status.UNAVAILABLE });
+    this.streams.clear();
+  }
+
+  async start(id) {
+    const server = (this.servers[id] = new grpc.Server());
+    const serve = (service, name, kind, handler) => server.register(`/weirlog.v1.${service}/${name}`, handler,
+      (message) => encode(`${name}Response`, message), (bytes) => decode(`${name}Request`, bytes), kind);
+    serve('ClusterService', 'DescribeCluster', 'unary', (_, answer) => answer(null, {
+      clusterId: 'scripted',
+      brokers: this.addresses.map((_, brokerId) => this.#broker(brokerId)),
+      topics: [{ ...PLACE, topicId, partitions: [{ leader: this.#broker(this.leader) }] }],
+    }));
+    serve('ConsumerService', 'ListOffsets', 'unary', (_, answer) => answer(null, { offsets: [{ offset: this.log.length }] }));
+    serve('ConsumerService', 'Consume', 'bidi', (call) => {
+      const stream = { id, call, cursors: new Map(), last: 0 };
+      call.on('data', (request) => this.#receive(stream, request));
+      call.on('end', () => this.streams.delete(stream) && call.end()).on('cancelled', () => this.streams.delete(stream));
+    });
+    const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', grpc.ServerCredentials.createInsecure());
+    this.addresses[id] = `127.0.0.1:${port}`;
+  }
+
+  #broker(brokerId) {
+    return brokerId === undefined ? undefined : { brokerId, address: this.addresses[brokerId] };
+  }
+
+  #receive(stream, { initial, credit, assign, unassign, seek, pause, resume, commit }) {
+    const { id, call, cursors } = stream;
+    stream.hasCredit ||= Boolean(credit ?? initial?.credit);
+    if (initial) {
+      this.streams.add(Object.assign(stream, { initial }));
+      call.write({ initial: { clusterId: 'scripted', brokerId: id, memberId: 'm' } });
+    }
+    if (initial?.group) {
+      const source = initial.group.directReads && this.leader !== id ? this.addresses[this.leader] : undefined;
+      if (source) call.write({ sources: { lease: { seconds: 600 } } });
+      this.#assign(stream, this.committed.nextOffset, this.committed.lastLeaderEpoch, source);
+    }
+    for (const { start, lastLeaderEpoch } of (assign ?? initial?.partitions)?.partitions ?? []) {
+      this.#assign(stream, start.offset ?? 0, lastLeaderEpoch);
+    }
+    if (unassign) cursors.delete(unassign.assignments[0]);
+    if (pause ?? resume) Object.assign(cursors.get(1), { paused: Boolean(pause), halted: false });
+    if (seek) {
+      const { assignment, position: { offset }, lastLeaderEpoch: epoch, seekId } = seek;
+      cursors.set(assignment, { offset, epoch, seekId, paused: cursors.get(assignment).paused });
+    }
+    if (commit) {
+      [this.committed] = commit.positions;
+      call.write({ committed: commit });
+    }
+    this.change();
+  }
+
+  #assign(stream, offset, epoch, source) {
+    const assignment = ++stream.last;
+    stream.cursors.set(assignment, { offset, epoch, paused: Boolean(source) });
+    const start = { startOffset: offset, lastLeaderEpoch: epoch, leader: this.#broker(this.leader) };
+    stream.call.write({ assigned: { partitions: [{ ...PLACE, topicId, assignment, source, ...start }] } });
+  }
+
+  #serve({ id, call, initial }, assignment, cursor) {
+    const halt = (reason, metadata) => {
+      cursor.halted = true;
+      call.write({ problem: { assignment, problem: { reason: `ERROR_REASON_${reason}`, metadata } } });
+    };
+    const follows = initial.rack && this.follower?.id === id;
+    if (initial.routing === 'ROUTING_LEADER_ONLY' && id !== this.leader && !follows) return halt('NOT_LEADER');
+    if (this.leader === undefined) return;
+    const epochEnd = this.log.findLastIndex((epoch) => epoch <= cursor.epoch) + 1;
+    if (cursor.epoch !== undefined && epochEnd < cursor.offset) return halt('TRUNCATED', { end_offset: `${epochEnd}` });
+    if (initial.rack && this.follower && id === this.leader) {
+      return call.write({ preferred: { assignment, replica: this.#broker(this.follower.id) } });
+    }
+    const highWatermark = follows ? this.follower.end : this.log.length;
+    while (cursor.offset < highWatermark) {
+      const offset = cursor.offset++;
+      cursor.epoch = this.log[offset];
+      const records = encode('ConsumedRecordList', { records: [{ offset, value: Buffer.from(`${id}`) }] });
+      const range = { baseOffset: offset, nextOffset: offset + 1, recordCount: 1, highWatermark };
+      call.write({ batch: { assignment, ...range, seekId: cursor.seekId, leaderEpoch: cursor.epoch, records } });
+    }
+    call.write({ endOfPartition: { assignment, nextOffset: cursor.offset } });
+  }
+}
+
+export async function scriptedCluster(t) {
+  const cluster = new ScriptedCluster();
+  t.after(() => cluster.servers.forEach((server) => server.forceShutdown()));
+  for (const id of [0, 1, 2]) await cluster.start(id);
+  return cluster;
+}
