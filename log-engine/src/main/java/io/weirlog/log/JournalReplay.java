@@ -106,6 +106,10 @@ public final class JournalReplay {
             if (!names.contains(String.valueOf(file.getFileName()))) {
                 continue; // Retention has deleted the segment.
             }
+            var sizeBytes = storage.sizeBytes(file);
+            if (segment.getValue().stream().anyMatch(entry -> entry.position() > sizeBytes)) {
+                dropPointsAfter(storage, directory, segment.getKey(), sizeBytes);
+            }
             try (var out = storage.openForWrite(file)) {
                 for (var entry : segment.getValue()) {
                     out.write(entry.position(), entry.bytes());
@@ -116,6 +120,16 @@ public final class JournalReplay {
             }
         }
         return valid.stream().mapToLong(Entry::syncedOffset).max().orElse(0);
+    }
+
+    /// A write beyond the end of a shortened segment leaves a hole, which a recovery point would hide from the scan.
+    private static void dropPointsAfter(Storage storage, Path directory, long baseOffset, long sizeBytes) {
+        try {
+            new RecoveryPoints(storage, directory).keepWithin(baseOffset, sizeBytes);
+        } catch (IOException e) {
+            // A bad file must fail only its own log. The scrubber finds the hole then.
+            LOG.warn("{}: cannot remove recovery points: {}", directory, e.toString());
+        }
     }
 
     private static Set<String> namesIn(Storage storage, Path directory) throws IOException {

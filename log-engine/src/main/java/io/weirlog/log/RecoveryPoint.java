@@ -31,14 +31,21 @@ record RecoveryPoint(Range range, IndexEntries index, List<AbortedTransaction> a
     record Range(
             long baseOffset, int startPosition, int endPosition, long endOffset, int lastPosition, int lastHeaderCrc) {
         /// Whether the segment still has the last batch in its place. Equal batches of one epoch have equal prefixes.
+        /// The whole batch is validated, because a later write to its last sector may have torn it.
         boolean isOf(Storage.ReadableFile segment, EpochHistory epochs) throws IOException {
             if (lastPosition < 0 || segment.sizeBytes() < endPosition) {
                 return false;
             }
             var header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
             segment.read(lastPosition, header);
-            return Crc.of(header.flip().duplicate()) == lastHeaderCrc
-                    && epochs.problemOf(RecordBatch.at(header, 0)).isEmpty();
+            if (Crc.of(header.flip().duplicate()) != lastHeaderCrc
+                    || RecordBatch.at(header, 0).sizeBytes() != endPosition - lastPosition) {
+                return false;
+            }
+            var bytes = ByteBuffer.allocate(endPosition - lastPosition);
+            segment.read(lastPosition, bytes);
+            var batch = RecordBatch.at(bytes.flip(), 0);
+            return batch.crcIsValid() && epochs.problemOf(batch).isEmpty();
         }
     }
 

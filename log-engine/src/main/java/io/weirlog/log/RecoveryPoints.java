@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// | Event | Points that remain |
 /// |---|---|
 /// | recovery | those up to the synced offset, because later batches may be cut and replaced |
-/// | the replay of a journal | those up to the synced offset before it, so that the scan finds a lost block's hole |
+/// | the replay of a journal | those within the former synced offset and size, so that the scan finds a hole |
 /// | a truncation; compaction or a repair of the segment | none |
 /// | an older version opens the log | none: the name makes the file a leftover |
 final class RecoveryPoints {
@@ -80,6 +80,11 @@ final class RecoveryPoints {
     /// Durably removes the points after the offset.
     void keepUpTo(long offset) throws IOException {
         keep(range -> range.endOffset() <= offset);
+    }
+
+    /// Durably removes the points of this segment that end after its size.
+    void keepWithin(long baseOffset, long sizeBytes) throws IOException {
+        keep(range -> range.baseOffset() != baseOffset || range.endPosition() <= sizeBytes);
     }
 
     /// Returns the part of a segment that recovery may skip, and durably removes all other points.

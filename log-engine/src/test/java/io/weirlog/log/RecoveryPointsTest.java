@@ -205,6 +205,32 @@ class RecoveryPointsTest {
     }
 
     @Test
+    void aShortenedSegmentIsStillDamageWhenAJournalRestoresItsEnd() throws Exception {
+        var run = written();
+        for (var i = 0; i < 3; i++) {
+            run.steps(append(1, 1, 1), syncJournaled());
+        }
+        var withoutJournal = run.disk.sizeBytes(POINTS);
+        run.steps(append(1, 1, INTERVAL), syncJournaled());
+        assertTrue(run.disk.sizeBytes(POINTS) > withoutJournal);
+        try (var synced = new SyncedOffsetFile(run.disk, CrashRun.DIRECTORY)) {
+            synced.write(run.log().logEndOffset().value()); // A checkpoint does so, and leaves the entries valid.
+        }
+        write(run, SEGMENT, read(run, SEGMENT).limit(INTERVAL));
+        var refusal = assertThrows(LogOpenException.class, () -> restarted(run, LossMode.ALL_KEPT));
+        assertInstanceOf(LogOpenFailure.CorruptMiddle.class, refusal.failure());
+    }
+
+    @Test
+    void theLastSyncedBatchIsValidatedThoughAPointCoversIt() throws Exception {
+        var run = written();
+        run.steps(append(1, 1, INTERVAL), sync());
+        flip(run, SEGMENT, (int) run.log().sizeBytes() - 1);
+        var refusal = assertThrows(LogOpenException.class, () -> CrashRun.open(run.disk, CONFIG));
+        assertInstanceOf(LogOpenFailure.CorruptMiddle.class, refusal.failure());
+    }
+
+    @Test
     void aTruncationReplacesThePointsAndAnOlderCopyOfThemIsIgnored() throws Exception {
         var run = written();
         var older = read(run, POINTS);
