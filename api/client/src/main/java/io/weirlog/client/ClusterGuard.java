@@ -153,6 +153,8 @@ final class ClusterGuard implements ClientInterceptor {
             var status = Status.fromThrowable(failure);
             if (ClientLogin.isMissing(failure)) {
                 call.fail(status);
+            } else if (status.getCode() == Status.Code.UNIMPLEMENTED && !isBootstrap) {
+                call.fail(foreign());
             } else if (status.getCode() == Status.Code.UNAUTHENTICATED) {
                 // The broker refuses the call for the same reason, and only its own answer can carry the details.
                 call.apply(new Metadata());

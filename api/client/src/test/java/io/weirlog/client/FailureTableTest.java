@@ -74,7 +74,7 @@ class FailureTableTest {
         }
     }
 
-    /// Missing TLS files fail no call, because the client keeps the last ones that it read: see `TlsKeys`.
+    /// Missing TLS files fail no call, because the client keeps the last ones: see `RenewedCertificateTest`.
     static Stream<String> situations() throws IOException {
         return table().getAsJsonObject("situations").keySet().stream()
                 .filter(name -> !name.equals("tls-files-missing"));

@@ -165,12 +165,13 @@ class TroubledClientTest {
         broker.react(new Reaction.Swallow());
         try (var client = builder().build()) {
             var producer = client.producer(ProducerOptions.builder()
-                    .batchBytes(1024)
-                    .bufferBytes(65_536)
+                    .linger(WAIT)
+                    .batchBytes(100_000)
+                    .bufferBytes(100_000)
                     .maxBlock(maxBlock)
                     .build());
             var pending = producer.send(ProducerRecord.of("t", new byte[60_000]));
-            Await.until("the buffer is full", () -> broker.appendsSeen() == 1);
+            Await.until("the client has looked around", () -> broker.describesSeen() == 2);
             broker.lagMetadata(7); // The retries of the lookup take over 1.8 s.
             var deadlineNanos = System.nanoTime() + maxBlock.plusMillis(1_500).toNanos();
             var reason = failure(producer.send(ProducerRecord.of("late", new byte[60_000])))
