@@ -50,7 +50,7 @@ class ConsumerTest(BrokerTest):
 
     def test_added_partitions_are_read_from_their_beginning(self):
         topic = self.topic("old")
-        with patch("weirlog._consumer.METADATA_MAX_AGE", 0.1), self.client.consumer(topic, start="latest") as consumer:
+        with patch("weirlog._streams.METADATA_MAX_AGE", 0.1), self.client.consumer(topic, start="latest") as consumer:
             self.client.grow_topic(topic, 2)
             self.client.append(topic, 1, ["new"])
             self.assertEqual(["new"], texts(consumer, 1))

@@ -6,19 +6,14 @@ import pickle
 import random
 import time
 import unittest
-from unittest.mock import patch
 
 import weirlog
-from weirlog._consumer import ConsumerCore
 from weirlog._failure import Failure, of_problem
 from weirlog._lane import Lane
 from weirlog._login import Scram
 from weirlog._proto import common_pb2, producer_pb2
-from weirlog._proto import consumer_pb2 as pb
-from weirlog._reading import Reading
-from weirlog._records import decode, encode, key_hash
+from weirlog._records import encode, key_hash
 from weirlog._serialize import append_request, entry
-from weirlog._subscription import Subscription
 
 
 class ValuesTest(unittest.TestCase):
@@ -110,88 +105,3 @@ class LaneTest(unittest.TestCase):
                     self.assertTrue(set(run).isdisjoint(leader.log))
             self.assertEqual([], values)
         self.assertEqual(sorted(set(leader.log)), leader.log)
-
-
-class ReadingTest(unittest.TestCase):
-    def setUp(self):
-        self.sent = []
-        self.reading = Reading(self.sent.append, in_group=True, auto_commit=True)
-        self.reading.on_assigned(pb.Assigned(partitions=[{"assignment": 1, "topic": "t"}]))
-        self.receive([0, 1, 2], 3)
-        self.assertEqual([0, 1], self.take(2))
-
-    def receive(self, offsets, end, seek_id=0):
-        batch = pb.Batch(assignment=1, next_offset=end, record_count=len(offsets), seek_id=seek_id)
-        self.reading.on_batch(batch, [decode("t", 0, batch.records.records.add(offset=one)) for one in offsets])
-
-    def take(self, limit=100):
-        return [record.offset for record in self.reading.take(limit)]
-
-    def problem(self, now, reason, **metadata):
-        core = ConsumerCore(weirlog.Client()._session, Subscription("t", group="g"))
-        core.reading, cursor = self.reading, self.reading.visible[0]
-        with patch.multiple("weirlog._consumer", monotonic=lambda: now, _RETRY_SECONDS=0):
-            asyncio.run(core._recover(cursor, cursor.seek_id, Failure(reason, "", metadata)))
-
-    def kinds(self):
-        return [request and request.WhichOneof("request") for request in self.sent]
-
-    def test_a_partition_is_committed_and_released_only_when_the_program_asks_for_more(self):
-        self.reading.on_revoking(pb.Revoking(assignments=[1], deadline={"seconds": 60}))
-        self.reading.commit_done()
-        self.assertEqual(["credit"], self.kinds())
-        self.assertEqual([], self.take())
-        self.assertEqual(["credit", "commit", "revoked"], self.kinds())
-        self.assertEqual(2, self.sent[1].commit.positions[0].next_offset)
-
-    def test_a_draining_broker_gets_the_commit_of_the_records_in_hand(self):
-        self.reading.on_draining()
-        self.assertEqual([], self.kinds())
-        self.assertEqual([], self.take())
-        self.assertEqual(["commit", None], self.kinds())
-
-    def test_records_of_a_broken_stream_cannot_be_committed(self):
-        self.reading.on_stream_end()
-        self.reading.on_assigned(pb.Assigned(partitions=[{"assignment": 1, "topic": "t"}]))
-        self.assertRaises(weirlog.PartitionLostError, self.reading.uncommitted)
-        self.assertEqual([], self.take())
-        self.assertEqual({}, self.reading.uncommitted())
-
-    def test_a_failed_seek_is_repeated_instead_of_resumed(self):
-        self.reading.seek(self.reading.visible[0], 7)
-        self.reading.resume(self.reading.visible[0])
-        self.assertEqual([7, 7], [request.seek.position.offset for request in self.sent[-2:]])
-
-    def test_a_seek_drops_earlier_batches_and_returns_their_credit(self):
-        self.reading.seek(self.reading.visible[0], 0)
-        seek_id = self.sent[-1].seek.seek_id
-        self.receive([3, 4], 5)
-        self.receive([0], 1, seek_id)
-        self.receive([], 9, seek_id)
-        self.assertEqual([0], self.take())
-        self.assertEqual(6, sum(request.credit.records for request in self.sent))
-        self.assertEqual([9], list(self.reading.uncommitted().values()))
-
-    def test_a_truncation_skips_no_buffered_record(self):
-        self.receive([3, 4], 5)
-        with self.assertLogs("weirlog"):
-            self.problem(0, "TRUNCATED", end_offset="4")
-        self.assertEqual(4, self.sent[-1].seek.position.offset)
-        self.assertEqual([2, 3, 4], self.take())
-        self.assertEqual([4], list(self.reading.uncommitted().values()))
-
-    def test_a_lasting_problem_is_raised_once_and_still_retried(self):
-        for now in (0, 30, 60):
-            self.problem(now, "STORAGE_FAILED")
-        self.assertEqual(["resume"] * 3, self.kinds())
-        self.assertEqual([2], self.take())
-        self.assertRaises(weirlog.UnavailableError, self.take)
-        self.assertEqual([], self.take())
-        self.problem(90, "STORAGE_FAILED")
-        self.receive([3], 4)
-        self.assertEqual([3], self.take())
-
-    def test_short_problems_of_an_idle_partition_do_not_add_up(self):
-        for hour in range(30):
-            self.problem(hour * 3600, "OFFSET_OUT_OF_RANGE", offset="3", high_watermark="2")
-        self.assertEqual(["resume"] * 30, self.kinds())

@@ -6,6 +6,7 @@ from . import aio
 from ._admin import GroupInfo, PartitionInfo, TopicInfo
 from ._blocking import Client, Producer
 from ._blocking_consumer import Consumer
+from ._cursor import Assignment
 from ._delivery import Delivery
 from ._errors import (
     AccessError,
@@ -27,7 +28,6 @@ from ._metrics import Metrics
 from ._partitions import Fetched
 from ._queue_control import QueueInfo
 from ._queues import Job
-from ._reading import Assignment
 from ._records import NewRecord, Position, Record, Written
 from ._transport import Tls
 from ._worker import Bury, Retry

@@ -2,15 +2,19 @@
 
 import asyncio
 import contextlib
-from time import monotonic
+import inspect
+from collections.abc import AsyncIterator
 from typing import Self
 
-from ._base_consumer import BaseConsumer
+from ._base_consumer import BaseConsumer, BaseIterator
 from ._closing import close_async
 from ._errors import ClosedError
+from ._loops import Loop
+from ._reading import Change
 from ._records import Position, Record
-from ._runtime import check_positive
+from ._runtime import Work, check_positive
 
+# A loop that never has to wait lets other tasks run after so many records.
 _RECORDS_PER_TURN = 256
 
 
@@ -23,20 +27,21 @@ class Consumer(BaseConsumer):
     _opened = False
     _taken = 0
 
-    def __aiter__(self) -> Self:
+    def __aiter__(self) -> AsyncIterator[Record]:
+        """With automatic commits, a new loop begins with the record at which the last one was left."""
         self._core.check_usable()
-        return self
+        return _Iterator(self, Loop(self._loops, inspect.currentframe())) if self._follows_loops else self
 
     async def __anext__(self) -> Record:
-        if records := await self._wait(1, self._core.subscription.idle_timeout):
-            return records[0]
-        raise StopAsyncIteration
+        self._loops.current = None
+        return await self._next()
 
     async def poll(self, timeout: float | None = None, *, max_records: int = 500) -> list[Record]:
-        """Waits for the next records. Returns an empty list after `timeout` seconds, or when the client stops."""
+        """Waits for the next records. Returns none after `timeout`, with `until_end` at the end, or after `stop`."""
         check_positive(max_records=max_records)
         self._core.check_usable()
-        return await self._wait(max_records, timeout)
+        self._loops.current = None
+        return await self._wait(max_records, timeout, None)
 
     async def commit(self) -> None:
         """Commits all records that the consumer has returned."""
@@ -49,7 +54,11 @@ class Consumer(BaseConsumer):
 
     async def close(self) -> None:
         """Commits the processed records, unless `auto_commit` is off, and leaves the group."""
-        await close_async(self._core.session, self._core.close)
+        try:
+            for change in self._last_changes():
+                await self._announce(change)
+        finally:
+            await close_async(self._core.session, self._core.close)
 
     async def __aenter__(self) -> Self:
         await self._open(close_if_cancelled=True)
@@ -62,18 +71,52 @@ class Consumer(BaseConsumer):
         await self._runtime.run_async(self._core.open(close_if_cancelled=close_if_cancelled))
         self._opened = True
 
-    async def _wait(self, limit: int, timeout: float | None) -> list[Record]:
+    async def _next(self) -> Record:
+        if self._taken < _RECORDS_PER_TURN and (record := self._core.take_following()):
+            self._taken += 1
+            return record
+        if records := await self._wait(1, None, self._core.subscription.idle_timeout):
+            return records[0]
+        raise StopAsyncIteration
+
+    async def _next_traced(self, loop: Loop) -> Record:
+        loop.span.close()
+        loop.trace(record := await self._next())
+        return record
+
+    async def _wait(self, limit: int, timeout: float | None, idle_timeout: float | None) -> list[Record]:
         if not self._opened:
             await self._open()
         if self._taken >= _RECORDS_PER_TURN:
             self._taken = 0
             await asyncio.sleep(0)
-        started = monotonic()
-        while not (records := self._core.take(limit)) and not self._core.ended:
-            left = None if timeout is None else started + timeout - monotonic()
-            if left is not None and left <= 0:
-                break
+        started = self._begin_wait()
+        while True:
+            while isinstance(taken := self._core.take(limit), Change):
+                await self._announce(taken)
+            if taken or self._is_over(timeout):
+                self._taken += len(taken) or 1
+                return taken
             with contextlib.suppress(ClosedError):
-                await self._runtime.run_async(self._core.wait(left))
-        self._taken += len(records) or 1
-        return records
+                if not await self._runtime.run_async(self._core.wait(started, timeout, idle_timeout)):
+                    return []
+
+    async def _announce(self, change: Change) -> None:
+        with self._listening(change) as result:
+            if inspect.isawaitable(result):
+                await result
+
+
+class _Iterator(BaseIterator):
+    def __init__(self, consumer: Consumer, loop: Loop) -> None:
+        super().__init__(loop)
+        self._consumer = consumer
+
+    def __aiter__(self) -> Self:
+        return self
+
+    def __anext__(self) -> Work[Record]:
+        loop = self._loop
+        if loop.loops.current is not loop:
+            loop.become_current(inspect.currentframe())
+        return self._consumer._next_traced(loop) if loop.tracing else self._consumer._next()

@@ -1,11 +1,18 @@
 """What the blocking and the asyncio consumer share."""
 
-from collections.abc import Sequence
-from typing import TypedDict
+import contextlib
+import inspect
+import weakref
+from collections.abc import Iterator, Sequence
+from time import monotonic
+from typing import Literal, TypedDict
 
 from ._consumer import ConsumerCore
-from ._reading import Assignment
+from ._cursor import Assignment
+from ._loops import Loop, Loops
+from ._reading import Change
 from ._records import Position
+from ._subscription import Listener
 
 
 class ConsumerOptions(TypedDict, total=False):
@@ -19,6 +26,13 @@ class ConsumerOptions(TypedDict, total=False):
     session_timeout: float | None
     rebalance_timeout: float | None
     buffer_bytes: int
+    pattern: str | None
+    until_end: bool
+    rack: str | None
+    compression: Literal["gzip"] | None
+    on_assigned: Listener | None
+    on_revoked: Listener | None
+    on_lost: Listener | None
 
 
 class BaseConsumer:
@@ -27,8 +41,60 @@ class BaseConsumer:
     def __init__(self, core: ConsumerCore) -> None:
         self._core = core
         self._runtime = core.session.runtime
+        self._loops = Loops(core)
+        self._follows_loops = core.subscription.commits_automatically or bool(core.session.cluster.tracing)
+        self._in_listener = False
 
     @property
     def assignment(self) -> list[Assignment]:
         """The consumer's partitions when it was last asked for records."""
         return [cursor.name for cursor in self._core.reading.visible]
+
+    def pause(self, topic: str | None = None, partition: int | None = None) -> None:
+        """Stops the records of a partition, a topic or all topics until `resume`, also of partitions assigned later."""
+        self._core.set_paused(self._scope(topic, partition), True)
+
+    def resume(self, topic: str | None = None, partition: int | None = None) -> None:
+        """Continues a partition, a topic or all topics after the last record that was returned."""
+        self._core.set_paused(self._scope(topic, partition), False)
+
+    def _scope(self, topic: str | None, partition: int | None) -> tuple[str | int, ...]:
+        if topic is None and partition is None:
+            return ()
+        if not (isinstance(topic, str) and isinstance(partition, int | None)):
+            raise TypeError("expected a topic's name, and perhaps a partition's number")
+        if not self._core.subscription.pattern and topic not in self._core.subscription.names:
+            raise ValueError(f"the consumer does not read the topic {topic!r}")
+        return (topic,) if partition is None else (topic, partition)
+
+    def _begin_wait(self) -> float:
+        if self._in_listener:
+            raise RuntimeError("a listener must not ask for records")
+        return monotonic()
+
+    def _is_over(self, timeout: float | None) -> bool:
+        return self._core.ended or (timeout == 0 and not self._core.subscription.until_end)
+
+    def _last_changes(self) -> list[Change]:
+        return [] if self._in_listener else self._core.begin_leaving()
+
+    @contextlib.contextmanager
+    def _listening(self, change: Change) -> Iterator[object]:
+        """Yields the listener's result. If the listener raises, the change stays and is reported again."""
+        self._in_listener = True
+        try:
+            yield getattr(self._core.subscription, change.kind)([cursor.name for cursor in change.cursors])
+        finally:
+            self._in_listener = False
+        self._core.complete(change)
+
+
+class BaseIterator:
+    """The iterator of one loop. Only the program refers to it, so it is released when that loop ends."""
+
+    def __init__(self, loop: Loop) -> None:
+        self._loop, loop.iterator = loop, weakref.ref(self)
+
+    def __del__(self) -> None:
+        if hasattr(self, "_loop"):  # A signal may have interrupted the constructor.
+            self._loop.release(inspect.currentframe())

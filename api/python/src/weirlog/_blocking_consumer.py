@@ -1,12 +1,15 @@
 """The blocking consumer."""
 
 import contextlib
-from time import monotonic
+import inspect
+from collections.abc import Iterator
 from typing import Self
 
-from ._base_consumer import BaseConsumer
+from ._base_consumer import BaseConsumer, BaseIterator
 from ._closing import close_blocking
 from ._errors import ClosedError
+from ._loops import Loop
+from ._reading import Change
 from ._records import Position, Record
 from ._runtime import check_positive
 
@@ -17,20 +20,21 @@ class Consumer(BaseConsumer):
     Only one thread may read, but any thread may close the consumer.
     """
 
-    def __iter__(self) -> Self:
+    def __iter__(self) -> Iterator[Record]:
+        """With automatic commits, a new loop begins with the record at which the last one was left."""
         self._core.check_usable()
-        return self
+        return _Iterator(self, Loop(self._loops, inspect.currentframe())) if self._follows_loops else self
 
     def __next__(self) -> Record:
-        if records := self._core.take(1) or self._wait(1, self._core.subscription.idle_timeout):
-            return records[0]
-        raise StopIteration
+        self._loops.current = None
+        return self._core.take_following() or self._next()
 
     def poll(self, timeout: float | None = None, *, max_records: int = 500) -> list[Record]:
-        """Waits for the next records. Returns an empty list after `timeout` seconds, or when the client stops."""
+        """Waits for the next records. Returns none after `timeout`, with `until_end` at the end, or after `stop`."""
         check_positive(max_records=max_records)
         self._core.check_usable()
-        return self._wait(max_records, timeout)
+        self._loops.current = None
+        return self._wait(max_records, timeout, None)
 
     def commit(self) -> None:
         """Commits all records that the consumer has returned."""
@@ -42,7 +46,11 @@ class Consumer(BaseConsumer):
 
     def close(self) -> None:
         """Commits the processed records, unless `auto_commit` is off, and leaves the group."""
-        close_blocking(self._core.session, self._core.close)
+        try:
+            for change in self._last_changes():
+                self._announce(change)
+        finally:
+            close_blocking(self._core.session, self._core.close)
 
     def __enter__(self) -> Self:
         return self
@@ -50,12 +58,47 @@ class Consumer(BaseConsumer):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _wait(self, limit: int, timeout: float | None) -> list[Record]:
-        started = monotonic()
-        while not (records := self._core.take(limit)) and not self._core.ended:
-            left = None if timeout is None else started + timeout - monotonic()
-            if left is not None and left <= 0:
-                break
+    def _next(self) -> Record:
+        if records := self._wait(1, None, self._core.subscription.idle_timeout):
+            return records[0]
+        raise StopIteration
+
+    def _wait(self, limit: int, timeout: float | None, idle_timeout: float | None) -> list[Record]:
+        started = self._begin_wait()
+        while True:
+            while isinstance(taken := self._core.take(limit), Change):
+                self._announce(taken)
+            if taken or self._is_over(timeout):
+                return taken
             with contextlib.suppress(ClosedError):
-                self._runtime.run(self._core.wait(left))
-        return records
+                if not self._runtime.run(self._core.wait(started, timeout, idle_timeout)):
+                    return []
+
+    def _announce(self, change: Change) -> None:
+        with self._listening(change) as result:
+            if inspect.iscoroutine(result):
+                result.close()
+                raise TypeError("an async listener needs weirlog.aio.Client")
+
+
+class _Iterator(BaseIterator):
+    def __init__(self, consumer: Consumer, loop: Loop) -> None:
+        super().__init__(loop)
+        self._consumer = consumer
+
+    def __iter__(self) -> Self:
+        return self
+
+    def __next__(self) -> Record:
+        loop, consumer = self._loop, self._consumer
+        try:
+            if loop.loops.current is not loop:
+                loop.become_current(inspect.currentframe())
+            if not loop.tracing:
+                return consumer._core.take_following() or consumer._next()
+            loop.span.close()
+            loop.trace(record := consumer._next())
+            return record
+        except BaseException:
+            loop.iterator = None  # The traceback keeps the iterator, but the loop is over.
+            raise

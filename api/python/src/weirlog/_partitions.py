@@ -22,6 +22,8 @@ from ._records import (
 from ._serialize import append_request, entry_of
 from ._tracing import send_spans
 
+_LOOKUPS_PER_CALL = 1000
+
 
 class Fetched(NamedTuple):
     records: list[Record]
@@ -126,3 +128,17 @@ async def find_offset(
         return found.offset if found.HasField("offset") else None
 
     return await cluster.retry(attempt)
+
+
+async def find_ends(
+    cluster: Cluster, partitions: Sequence[tuple[str, int]], read_committed: bool = False
+) -> list[int | Failure]:
+    """Returns the end of each partition, or its own failure."""
+    ends: list[int | Failure] = []
+    for first in range(0, len(partitions), _LOOKUPS_PER_CALL):
+        request = consumer_pb2.ListOffsetsRequest(isolation=isolation(read_committed))
+        for topic, partition in partitions[first : first + _LOOKUPS_PER_CALL]:
+            request.partitions.add(topic=topic, partition=partition, position=start_position("latest"))
+        found = await cluster.call("ConsumerService/ListOffsets", request, consumer_pb2.ListOffsetsResponse)
+        ends += [of_problem(one.problem) if one.HasField("problem") else one.offset for one in found.offsets]
+    return ends

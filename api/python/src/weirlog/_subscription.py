@@ -1,19 +1,24 @@
 """What a consumer reads, and how its streams open."""
 
 import asyncio
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import KW_ONLY, dataclass
+from functools import partial
+from typing import Literal
 
 from ._cluster import Cluster
 from ._connection import Connection, Stream
+from ._cursor import Assignment
 from ._partitions import find_offset
+from ._proto import cluster_pb2, common_pb2
 from ._proto import consumer_pb2 as pb
-from ._reading import Cursor
 from ._records import Position, duration, isolation, start_position
 from ._runtime import check_positive
 
-# Small records cost more memory as objects than as bytes, so the buffer also has a limit in records.
-_BYTES_PER_RECORD = 256
+_TOPICS_PER_CALL = 1000
+
+Listener = Callable[[list[Assignment]], object]
+Opened = tuple[Stream[pb.ConsumeResponse], pb.ConsumeInitialized]
 
 
 @dataclass(frozen=True)
@@ -30,20 +35,48 @@ class Subscription:
     session_timeout: float | None = None
     rebalance_timeout: float | None = None
     buffer_bytes: int = 8 << 20
+    pattern: str | None = None
+    until_end: bool = False
+    rack: str | None = None
+    compression: Literal["gzip"] | None = None
+    on_assigned: Listener | None = None
+    on_revoked: Listener | None = None
+    on_lost: Listener | None = None
 
     def __post_init__(self) -> None:
         check_positive(buffer_bytes=self.buffer_bytes)
         start_position(self.start)
-        if not self.topics or self.group == "" or (self.partitions is not None and not self.partitions):
+        if (
+            not (self.topics or self.pattern)
+            or self.group == ""
+            or (self.partitions is not None and not self.partitions)
+        ):
             raise ValueError("topics, group and partitions must not be empty")
         if self.group and self.partitions:
             raise ValueError("a group assigns the partitions: give either `group` or `partitions`")
-        if self.instance_id and not self.group:
-            raise ValueError("instance_id needs a `group`")
+        for name in ("instance_id", "pattern", "on_assigned", "on_revoked", "on_lost"):
+            if getattr(self, name) and not self.group:
+                raise ValueError(f"{name} needs a `group`")
+        if not (isinstance(self.pattern, str | None) and isinstance(self.rack, str | None)):
+            raise TypeError("pattern and rack must be strings")
+        if not all(map(callable, self.listeners)):
+            raise TypeError("on_assigned, on_revoked and on_lost must be functions")
+        if self.compression not in (None, "gzip"):
+            raise ValueError(f'a consumer\'s compression is "gzip" or None, not {self.compression!r}')
+        if self.until_end and self.idle_timeout is not None:
+            raise ValueError("give either `until_end` or `idle_timeout`")
+
+    @property
+    def commits_automatically(self) -> bool:
+        return bool(self.group) and self.auto_commit
+
+    @property
+    def listeners(self) -> list[Listener]:
+        return [one for one in (self.on_assigned, self.on_revoked, self.on_lost) if one is not None]
 
     @property
     def names(self) -> list[str]:
-        return [self.topics] if isinstance(self.topics, str) else list(dict.fromkeys(self.topics))
+        return [self.topics] if self.topics and isinstance(self.topics, str) else list(dict.fromkeys(self.topics))
 
     async def resolve(self, cluster: Cluster, topic: str, partition: int, position: Position) -> int:
         """Returns an offset, so that a stream that opens later begins at the same record."""
@@ -72,36 +105,46 @@ class Subscription:
             added += await asyncio.gather(*(locate(name, number, found.topic_id) for number in numbers))
         return added
 
-    async def open_stream(
-        self, cluster: Cluster, cursors: Iterable[Cursor], member_id: str
-    ) -> tuple[Stream[pb.ConsumeResponse], pb.ConsumeInitialized]:
-        credit = pb.Credit(records=self.buffer_bytes // _BYTES_PER_RECORD + 1, bytes=self.buffer_bytes)
-        initial = pb.ConsumeInitial(
-            client_id=cluster.client_id, isolation=isolation(self.read_committed), credit=credit
-        )
+    async def leaders(self, cluster: Cluster) -> list[cluster_pb2.TopicLeaders]:
+        names = self.names
+        topics: list[cluster_pb2.TopicLeaders] = []
+        for first in range(0, len(names), _TOPICS_PER_CALL):
+            request = cluster_pb2.DescribeClusterRequest(topics=names[first : first + _TOPICS_PER_CALL])
+            found = await cluster.call("ClusterService/DescribeCluster", request, cluster_pb2.DescribeClusterResponse)
+            topics += found.topics
+        return topics
+
+    async def open_main(self, cluster: Cluster, partitions: Iterable[pb.ExplicitPartition], member_id: str) -> Opened:
+        initial = self._initial(cluster)
         if self.group:
             initial.start.CopyFrom(start_position(self.start))
             initial.group.CopyFrom(self._membership(member_id))
+            initial.group.direct_reads = not cluster.bootstrap_only
         else:
-            initial.partitions.partitions.extend(map(explicit, cursors))
+            initial.partitions.partitions.extend(partitions)
+        return await cluster.retry(partial(_open, initial))
 
-        async def attempt(to: Connection, timeout: float) -> tuple[Stream[pb.ConsumeResponse], pb.ConsumeInitialized]:
-            stream = to.stream("ConsumerService/Consume", pb.ConsumeResponse)
-            try:
-                stream.send(pb.ConsumeRequest(initial=initial))
-                while not (answer := await stream.receive(timeout)).HasField("initial"):
-                    pass
-            except BaseException:
-                stream.cancel()
-                raise
-            return stream, answer.initial
+    async def open_direct(self, cluster: Cluster, address: str, first: pb.ExplicitPartition) -> Opened:
+        """Makes one attempt, and raises its Failure."""
+        initial = self._initial(cluster)
+        initial.routing = common_pb2.ROUTING_LEADER_ONLY
+        initial.partitions.partitions.append(first)
+        return await cluster.attempt_at(address, partial(_open, initial))
 
-        return await cluster.retry(attempt)
+    def _initial(self, cluster: Cluster) -> pb.ConsumeInitial:
+        return pb.ConsumeInitial(
+            client_id=cluster.client_id,
+            isolation=isolation(self.read_committed),
+            rack=self.rack,
+            columns=True,
+            gzip=self.compression == "gzip",
+        )
 
     def _membership(self, member_id: str) -> pb.GroupSubscription:
         return pb.GroupSubscription(
             group_id=self.group,
             topics=self.names,
+            topic_pattern=self.pattern,
             member_id=member_id,
             instance_id=self.instance_id,
             session_timeout=duration(self.session_timeout),
@@ -109,7 +152,14 @@ class Subscription:
         )
 
 
-def explicit(cursor: Cursor) -> pb.ExplicitPartition:
-    topic, partition, _ = cursor.name
-    start = start_position("earliest" if cursor.given is None else cursor.given)
-    return pb.ExplicitPartition(topic=topic, topic_id=cursor.topic_id, partition=partition, start=start)
+async def _open(initial: pb.ConsumeInitial, to: Connection, timeout: float) -> Opened:
+    initial.cluster_id = to.cluster_id
+    stream = to.stream("ConsumerService/Consume", pb.ConsumeResponse)
+    try:
+        stream.send(pb.ConsumeRequest(initial=initial))
+        while not (answer := await stream.receive(timeout)).HasField("initial"):
+            pass
+    except BaseException:
+        stream.cancel()
+        raise
+    return stream, answer.initial

@@ -28,14 +28,20 @@ async def write(
         raise ValueError("`commit` must be a consumer of this client with a group and auto_commit=False")
     try:
         request = _request(records, done, request_id or uuid.uuid4())
-        offsets = consumer.uncommitted() if consumer else {}
+        offsets = consumer.offsets_to_write() if consumer else {}
         if consumer and offsets:
             group = request.offsets
             group.group_id = consumer.subscription.group or ""
-            group.member_id, group.member_epoch = consumer.member_id, consumer.reading.member_epoch
-            for cursor, offset in offsets.items():
-                topic, partition, _ = cursor.name
-                group.offsets.add(topic=topic, topic_id=cursor.topic_id, partition=partition, next_offset=offset)
+            group.member_id, group.member_epoch = consumer.streams.member_id, consumer.reading.member_epoch
+            for cursor, (offset, epoch) in offsets.items():
+                topic, partition = cursor.key
+                group.offsets.add(
+                    topic=topic,
+                    topic_id=cursor.topic_id,
+                    partition=partition,
+                    next_offset=offset,
+                    leader_epoch=epoch,
+                )
         if not (request.records or offsets or request.receipts.done):
             return []
         # A broker refuses a repeated request id whose headers differ, so such records carry no trace context.
@@ -44,10 +50,10 @@ async def write(
         cluster.counters.records_sent += sum(one.record_count for one in answer.records)
     except BaseException:
         if consumer:
-            consumer.end_stream()
+            consumer.rewind()
         raise
-    for cursor, offset in offsets.items():
-        cursor.committed = offset
+    for cursor, mark in offsets.items():
+        cursor.committed = mark
     return [
         Written(one.topic, one.partition, one.base_offset, one.record_count, answer.repeated) for one in answer.records
     ]

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 public final class Libraries extends Benchmark {
     private static final int PARTITIONS = 6;
     private static final long ANSWER_SECONDS_MAX = 300;
-    private static final double GOAL = 2;
+    private static final double READ_GOAL = 3;
     private static final String RATE = ", records/s";
 
     @Option(names = "--rounds", defaultValue = "6", description = "Default ${DEFAULT-VALUE}.")
@@ -66,6 +66,13 @@ public final class Libraries extends Benchmark {
             };
         }
 
+        double writeGoal() {
+            return switch (this) {
+                case PYTHON -> 3;
+                case NODE -> 2.5;
+            };
+        }
+
         List<String> command() {
             return switch (this) {
                 case PYTHON -> List.of("/usr/bin/python3", "bench/programs/libraries.py");
@@ -75,7 +82,7 @@ public final class Libraries extends Benchmark {
     }
 
     /// @param figures shared by the programs of one language
-    private record Program(String library, Process process, Figures figures) {
+    private record Program(Language language, String library, Process process, Figures figures) {
         String ask(String command) throws Exception {
             process.outputWriter(UTF_8).append(command).append('\n').flush();
             var answer = new FutureTask<>(
@@ -101,7 +108,7 @@ public final class Libraries extends Benchmark {
                 var figures = Figures.comparedByRounds(
                         language.libraries(), language.libraries().getLast());
                 for (var library : language.libraries()) {
-                    programs.add(new Program(library, start(language, library, nodes), figures));
+                    programs.add(new Program(language, library, start(language, library, nodes), figures));
                 }
             }
             var order = new ArrayList<>(programs);
@@ -115,7 +122,8 @@ public final class Libraries extends Benchmark {
             programs.forEach(program -> program.process().destroyForcibly());
         }
         System.out.printf(
-                "%d B, %d nodes, %d partitions, %s, acks=all; medians of %d rounds (lowest–highest)%n",
+                "%d B, %d nodes, %d partitions, %s, acks=all; medians of %d rounds (lowest–highest);"
+                        + " from 6 rounds on, ratios have their 95 %% interval%n",
                 recordBytes, nodeCount, PARTITIONS, durability, rounds);
         programs.stream().filter(program -> isWeirlog(program.library())).forEach(Libraries::print);
     }
@@ -159,8 +167,8 @@ public final class Libraries extends Benchmark {
         program.figures().print(System.out);
         System.out.println();
         new Goals()
-                .atLeast(GOAL, "write" + RATE, program.library())
-                .atLeast(GOAL, "read" + RATE, program.library())
+                .atLeast(program.language().writeGoal(), "write" + RATE, program.library())
+                .atLeast(READ_GOAL, "read" + RATE, program.library())
                 .print(program.figures(), System.out);
     }
 }

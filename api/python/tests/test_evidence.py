@@ -1,0 +1,301 @@
+"""A consumer commits, ends a loop or continues at an offset only with evidence. These tests need no real broker."""
+
+import asyncio
+import contextlib
+import importlib.util
+import random
+import sys
+import unittest
+from collections.abc import AsyncIterator, Callable, Iterable
+from itertools import islice
+from types import FrameType
+from typing import Any
+from unittest.mock import Mock, patch
+
+import weirlog
+from model_broker import TOPIC, Log, ModelBroker
+from support import DEADLINE, until
+
+
+def offsets(records: Iterable[weirlog.Record]) -> list[int]:
+    return [record.offset for record in records]
+
+
+class ModelTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.log = Log([0] * 10)
+        self.broker = self.enterContext(contextlib.closing(ModelBroker(self.log)))
+        self.client = self.enterContext(weirlog.Client(self.broker.address))
+
+    def member(self, **options: Any) -> weirlog.Consumer:
+        return self.client.consumer(TOPIC, group="g", idle_timeout=0.05, **options)
+
+    def shorten_timeout(self) -> None:
+        """Comes after the first connection, which may be slow on a busy machine."""
+        self.client._session.cluster.timeout = 0.3
+
+
+class LoopTest(ModelTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.handled: list[int] = []
+        self.failing = [0, 3, 3, 3, 9]
+
+    def handle(self, record: weirlog.Record) -> None:
+        if record.offset in self.failing:
+            self.failing.remove(record.offset)
+            raise ValueError(record)
+        self.handled.append(record.offset)
+
+    def assert_all_handled_once(self) -> None:
+        self.assertEqual((list(range(10)), 10), (self.handled, self.log.committed.next_offset))
+
+    def test_a_new_loop_begins_with_the_record_whose_handler_failed(self) -> None:
+        def plain(records: Iterable[weirlog.Record]) -> None:
+            for record in records:
+                self.handle(record)
+
+        def counting(records: Iterable[weirlog.Record]) -> None:
+            for _, record in enumerate(records):
+                self.handle(record)
+
+        def sliced(records: Iterable[weirlog.Record]) -> None:
+            for _ in range(10 - len(self.handled)):
+                plain(islice(records, 1))
+            plain(records)
+
+        loops: dict[str, Callable[[weirlog.Consumer], object]] = {
+            "for": plain,
+            "enumerate": counting,
+            "islice": sliced,
+            "comprehension": lambda records: [plain([record]) for record in records],
+            "generator": lambda records: plain(record for record in records),
+        }
+        for name, loop in loops.items():
+            with self.subTest(name):
+                self.setUp()
+                # The tracebacks keep some iterators alive.
+                errors = []
+                with self.member() as consumer:
+                    while True:
+                        try:
+                            loop(consumer)
+                            break
+                        except ValueError as error:
+                            errors.append(error)
+                self.assert_all_handled_once()
+
+    def test_a_new_async_loop_begins_with_the_record_whose_handler_failed(self) -> None:
+        async def passed_on(consumer: weirlog.aio.Consumer) -> AsyncIterator[weirlog.Record]:
+            async for record in consumer:
+                yield record
+
+        async def read() -> None:
+            async with weirlog.aio.Client(self.broker.address) as client:
+                consumer = client.consumer(TOPIC, group="g", idle_timeout=0.05)
+                for attempt in range(6):
+                    with contextlib.suppress(ValueError):
+                        async for record in passed_on(consumer) if attempt % 2 else consumer:
+                            self.handle(record)
+
+        asyncio.run(read())
+        self.assert_all_handled_once()
+
+    def test_slices_and_single_records_advance(self) -> None:
+        consumer = self.member()
+        self.assertEqual([[0], [1], [2, 3]], [offsets(list(islice(consumer, count))) for count in (1, 1, 2)])
+        self.assertEqual([4, 5, 6], offsets([next(iter(consumer)), next(iter(consumer)), next(consumer)]))
+        for first in consumer:
+            self.assertEqual([7, 8, 9], offsets([first, *islice(consumer, 2)]))
+
+    def test_two_iterators_take_turns(self) -> None:
+        consumer = self.member()
+        self.assertEqual([[0, 1], [2, 3]], list(map(offsets, islice(zip(consumer, consumer, strict=True), 2))))
+
+    def test_a_break_repeats_its_record_until_a_commit(self) -> None:
+        consumer = self.member()
+
+        def first() -> int | None:
+            for record in consumer:
+                return record.offset
+            return None
+
+        with self.assertLogs("weirlog", "WARNING"):
+            self.assertEqual([0] * 4, [first() for _ in range(4)])
+        consumer.commit()
+        self.assertEqual(1, first())
+        self.client.stop()
+        self.assertIsNone(first())
+        consumer.close()
+        self.assertEqual(1, self.log.committed.next_offset)
+
+    def test_a_signal_at_any_call_within_the_consumer_skips_no_record(self) -> None:
+        self.log.epochs *= 100
+        consumer, chance, self.failing = self.member(), random.Random(1), []
+
+        def interrupt(frame: FrameType, event: str, _: object) -> None:
+            module = frame.f_globals["__name__"]
+            inside = module.startswith("weirlog") and module.endswith(("consumer", "loops", "reading", "prefetch"))
+            if inside and event in ("call", "c_return") and chance.random() < 0.05:
+                raise KeyboardInterrupt
+
+        self.addCleanup(sys.setprofile, None)
+        self.enterContext(patch("sys.unraisablehook", unraisable := Mock()))
+        while 990 not in self.handled and len(self.handled) < 5000:
+            with contextlib.suppress(KeyboardInterrupt):
+                sys.setprofile(interrupt)
+                for record in consumer:
+                    self.handle(record)
+                break
+        sys.setprofile(None)
+        self.assertEqual(list(range(991)), list(dict.fromkeys(self.handled))[:991])
+        self.assertLessEqual({call.args[0].exc_type for call in unraisable.mock_calls}, {KeyboardInterrupt})
+
+    @unittest.skipUnless(importlib.util.find_spec("opentelemetry"), "needs opentelemetry-sdk")
+    def test_a_loops_body_runs_in_the_span_of_its_record(self) -> None:
+        from opentelemetry.sdk.trace import TracerProvider
+        from opentelemetry.trace import INVALID_SPAN, get_current_span
+
+        spans: list[Any] = []
+
+        async def read() -> None:
+            async with weirlog.aio.Client(self.broker.address, tracing=TracerProvider()) as client:
+                async for _ in client.consumer(TOPIC, until_end=True):
+                    spans.append(get_current_span())
+                self.assertIs(INVALID_SPAN, get_current_span())
+
+        asyncio.run(read())
+        with weirlog.Client(self.broker.address, tracing=TracerProvider()) as client:
+            for _ in client.consumer(TOPIC, group="g"):
+                spans.append(get_current_span())
+                break
+            self.assertIs(INVALID_SPAN, get_current_span())
+        self.assertEqual([*range(10), 0], [span.attributes["messaging.weirlog.offset"] for span in spans])
+        self.assertEqual({("process t", None, True)}, {(one.name, one.parent, bool(one.end_time)) for one in spans})
+
+    def test_an_interrupted_list_is_not_committed(self) -> None:
+        with self.assertRaises(KeyboardInterrupt), self.member() as consumer:
+            while records := consumer.poll(max_records=4):
+                if 6 in offsets(records):
+                    raise KeyboardInterrupt
+        self.assertEqual(4, self.log.committed.next_offset)
+
+    def test_a_listener_cannot_commit_the_record_whose_exception_closes_the_consumer(self) -> None:
+        self.failing = [3]
+        consumer: weirlog.Consumer = self.member(auto_commit=False, on_revoked=lambda _: consumer.commit())
+        with self.assertRaises(ValueError), consumer:
+            for record in consumer:
+                self.handle(record)
+        self.assertEqual(3, self.log.committed.next_offset)
+
+
+class EndTest(ModelTest):
+    def test_an_outage_is_not_the_end(self) -> None:
+        self.log.epochs *= 100
+        consumer = self.client.consumer(TOPIC, idle_timeout=0.05, buffer_bytes=5_000)
+        read = list(islice(consumer, 100))
+        self.shorten_timeout()
+        self.broker.down = True
+        self.broker.end_streams()
+        self.assertRaises(weirlog.UnavailableError, read.extend, consumer)
+        self.broker.down = False
+        for _ in range(DEADLINE):
+            with contextlib.suppress(weirlog.UnavailableError):
+                read.extend(consumer)
+                break
+        self.assertEqual(list(range(1000)), offsets(read))
+
+    def test_a_partition_without_a_leader_is_not_at_its_end(self) -> None:
+        self.broker.logs.append(Log([0], has_leader=False))
+        consumer = self.client.consumer(TOPIC, idle_timeout=0.05)
+        self.assertEqual(list(range(10)), offsets(islice(consumer, 10)))
+        self.shorten_timeout()
+        self.assertRaisesRegex(weirlog.UnavailableError, "is unavailable", list, consumer)
+
+    def test_a_member_that_awaits_its_partitions_is_not_at_the_end(self) -> None:
+        self.broker.assigns = False
+        consumer = self.member()
+        self.shorten_timeout()
+        self.assertRaisesRegex(weirlog.UnavailableError, "waits for its partitions", list, consumer)
+
+    def test_a_paused_partition_is_not_at_its_end(self) -> None:
+        consumer = self.client.consumer(TOPIC, until_end=True)
+        consumer.pause()
+        self.shorten_timeout()
+        self.assertRaisesRegex(weirlog.UnavailableError, "t-0 is paused", consumer.poll)
+
+
+class ReconnectionTest(ModelTest):
+    def lose_partition(self) -> weirlog.Consumer:
+        consumer = self.member(auto_commit=False)
+        self.assertEqual(10, len(consumer.poll(DEADLINE)))
+        self.broker.assigns = False
+        self.broker.end_streams()
+        until(lambda: not consumer.poll(0) and not consumer.assignment)
+        return consumer
+
+    def test_a_commit_reports_once_that_records_lost_their_partition(self) -> None:
+        consumer = self.lose_partition()
+        self.assertRaises(weirlog.PartitionLostError, consumer.commit)
+        consumer.commit()
+
+    def test_a_write_is_refused_if_records_lost_their_partition(self) -> None:
+        consumer = self.lose_partition()
+        self.assertRaises(weirlog.PartitionLostError, self.client.write, {}, commit=consumer)
+        self.assertEqual([], self.client.write({}, commit=consumer))
+
+    def test_a_truncation_between_two_connections_is_reported(self) -> None:
+        consumer = self.client.consumer(TOPIC)
+        consumer.poll(DEADLINE)
+        self.log.epochs[5:] = [1] * 7
+        self.broker.end_streams()
+        with self.assertRaisesRegex(weirlog.WeirlogError, "TRUNCATED") as raised:
+            consumer.poll(DEADLINE)
+        consumer.seek(TOPIC, 0, int(raised.exception.metadata["end_offset"]))
+        self.assertEqual(list(range(5, 12)), offsets(consumer.poll(DEADLINE)))
+
+    def test_a_group_continues_where_its_log_was_truncated(self) -> None:
+        with self.member() as consumer:
+            consumer.poll(DEADLINE, max_records=8)
+            consumer.commit()
+        self.log.epochs[5:] = [1] * 7
+        self.assertEqual(list(range(5, 12)), offsets(self.member()))
+
+    def test_a_failing_token_function_is_an_outage(self) -> None:
+        tokens = ["token"]
+        self.client = self.enterContext(weirlog.Client(self.broker.address, token=lambda: tokens[0]))
+        consumer = self.client.consumer(TOPIC)
+        consumer.poll(DEADLINE)
+        self.shorten_timeout()
+        tokens.clear()
+        self.broker.end_streams()
+        self.assertRaises(weirlog.AccessError, consumer.poll, DEADLINE)
+        self.log.epochs.append(0)
+        tokens.append("token")
+        read: list[weirlog.Record] = []
+        for _ in range(DEADLINE):
+            with contextlib.suppress(weirlog.AccessError, weirlog.UnavailableError):
+                read = read or consumer.poll(DEADLINE)
+        self.assertEqual([10], offsets(read))
+
+    def test_a_listener_learns_of_a_loss_and_is_called_again_after_its_exception(self) -> None:
+        events = []
+
+        def assigned(_: list[weirlog.Assignment]) -> None:
+            events.append("assigned")
+            if len(events) == 1:
+                consumer.poll()
+            consumer.seek(TOPIC, 0, 8)
+
+        consumer = self.member(on_assigned=assigned, on_lost=lambda _: events.append("lost"))
+        self.assertRaisesRegex(RuntimeError, "listener", consumer.poll, DEADLINE)
+        self.assertEqual([8, 9], offsets(consumer.poll(DEADLINE)))
+        self.broker.end_streams()
+        self.assertEqual([8, 9], offsets(consumer.poll(DEADLINE)))
+        self.assertEqual(["assigned", "assigned", "lost", "assigned"], events)
+
+    def test_the_broker_gets_the_options(self) -> None:
+        self.member(rack="a", compression="gzip")
+        self.enterContext(weirlog.Client(self.broker.address, bootstrap_only=True)).consumer(TOPIC, group="g")
+        asked = [(one.rack, one.gzip, one.columns, one.group.direct_reads) for one in self.broker.initials]
+        self.assertEqual([("a", True, True, True), ("", False, True, False)], asked)
