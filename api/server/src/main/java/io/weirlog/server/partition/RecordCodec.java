@@ -1,6 +1,7 @@
 package io.weirlog.server.partition;
 
 import com.google.protobuf.Timestamp;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
 import io.weirlog.record.RecordHeader;
@@ -12,6 +13,11 @@ import java.util.Optional;
 
 /// Encodes plain records of the contract into record batches of the log.
 public final class RecordCodec {
+    /// The bytes that a stored record usually takes beyond its protobuf form.
+    private static final int RECORD_FRAME_BYTES = 8;
+    /// A request may still be refused for its size, so it gets no more memory in advance.
+    private static final int EXPECTED_BYTES_MAX = 1 << 20;
+
     private static final long SECONDS_MAX = Long.MAX_VALUE / 1000 - 10;
 
     private RecordCodec() {}
@@ -22,9 +28,21 @@ public final class RecordCodec {
     public static void append(RecordBatchBuilder batch, Record record, long nowMillis) {
         batch.append(
                 record.hasTimestamp() ? millis(record.getTimestamp()) : nowMillis,
-                record.hasKey() ? record.getKey().toByteArray() : null,
-                record.hasValue() ? record.getValue().toByteArray() : null,
+                record.hasKey() ? record.getKey().asReadOnlyByteBuffer() : null,
+                record.hasValue() ? record.getValue().asReadOnlyByteBuffer() : null,
                 headers(record.getHeadersList()));
+    }
+
+    /// Returns about the size of these records' uncompressed batch, so that its builder rarely has to grow.
+    public static int expectedBatchBytes(List<Record> records) {
+        var bytes = BatchFormat.HEADER_BYTES + RECORD_FRAME_BYTES;
+        for (var record : records) {
+            bytes += record.getSerializedSize() + RECORD_FRAME_BYTES;
+            if (bytes >= EXPECTED_BYTES_MAX) {
+                return EXPECTED_BYTES_MAX;
+            }
+        }
+        return bytes;
     }
 
     /// An upper bound on the record's encoded size in bytes, before compression.

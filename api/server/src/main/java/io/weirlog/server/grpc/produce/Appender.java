@@ -216,7 +216,7 @@ final class Appender {
             var chosen = each.getValue().isEmpty()
                     ? records.getRecordsList()
                     : each.getValue().stream().map(records::getRecords).toList();
-            var batch = new RecordBatchBuilder(compression, 1024);
+            var batch = new RecordBatchBuilder(compression, RecordCodec.expectedBatchBytes(chosen));
             order.producer().map(Sequence::of).ifPresent(sequence -> sequence.stamp(batch));
             if (order.isTransactional()) {
                 batch.transactional();
