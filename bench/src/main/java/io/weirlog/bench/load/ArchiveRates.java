@@ -4,6 +4,7 @@ import io.weirlog.bench.Figures;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// The cases of `bench/archive` that compare with Kafka. Round 0 of each warms the JVMs up.
@@ -47,6 +48,7 @@ record ArchiveRates(TieredCluster weirlog, TieredCluster kafka, Path store, int 
                 topic, Map.of("segment.bytes", SEGMENT_BYTES, "remote.storage.enable", Boolean.toString(uploads)));
         var measured =
                 cluster.workload(topic).produce(TieredCluster.WRITING, mebibytes * TieredCluster.RECORDS_PER_MEBIBYTE);
+        System.err.printf(Locale.ROOT, "  %s, %s: %.0f MiB/s%n", name, turn, measured.mebibytesPerSecond());
         figures.add(name + ", MiB/s", turn, measured.mebibytesPerSecond());
         figures.add(name + ", node's µs per record", turn, measured.nodesCpuSecondsPerMillion());
         if (uploads) {

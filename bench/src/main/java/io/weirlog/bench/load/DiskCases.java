@@ -1,7 +1,6 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.cluster.SlowDisk;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,7 @@ record DiskCases(Side side, int rounds, int divisor) {
                 var readers = new Readers(side, OLD)) {
             probe.warmUp();
             probe.measure("a fresh record alone", rounds, UNLOADED);
-            var fencingsBefore = fencings();
+            var fencingsBefore = side.fencings();
             IntStream.range(0, READERS).forEach(readers::addReader);
             Side.POLLING.until("the readers have begun", () -> readers.records() >= READERS);
             var watch = new Measured.Watch(side.nodes());
@@ -51,7 +50,7 @@ record DiskCases(Side side, int rounds, int divisor) {
                     "the cold readers' MiB/s",
                     watch.stop(read, read * Side.LARGE_RECORD_BYTES).mebibytesPerSecond());
             if (!side.isKafka()) {
-                side.add("fencings", fencings() - fencingsBefore);
+                side.add("fencings", side.fencings() - fencingsBefore);
             }
         }
     }
@@ -60,12 +59,6 @@ record DiskCases(Side side, int rounds, int divisor) {
         var values = new ArrayList<byte[]>();
         reader.poll(Duration.ofSeconds(1), values::add);
         return !values.isEmpty();
-    }
-
-    private int fencings() throws IOException {
-        var controller = side.nodes().process(1);
-        // The controller logs the fencing of one broker in capitals, and that of several without.
-        return controller.linesWith(": FENCE") + controller.linesWith(": fence");
     }
 
     /// Times appends to a partition that is in sync, while its follower copies the uncached backlog of others.

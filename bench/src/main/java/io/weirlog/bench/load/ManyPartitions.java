@@ -42,9 +42,7 @@ final class ManyPartitions {
 
     void measure(int rounds) throws Exception {
         side.start();
-        for (var topic : topics.entrySet()) {
-            side.clients().createTopic(topic.getKey(), topic.getValue(), 2);
-        }
+        time("creating them", this::create);
         var nodes = side.nodes();
         try (var client = WeirlogClient.connect(nodes.address(1))) {
             var admin = client.admin();
@@ -54,7 +52,7 @@ final class ManyPartitions {
                 idle(nodes.process(NODE));
                 time("clean stop", () -> nodes.process(NODE).stopCleanly());
                 time("start, until all replicas are in sync", this::start);
-                restoreLeaders(admin);
+                time("the node leads again", () -> restoreLeaders(admin));
                 time("SIGKILL, until all partitions answer", () -> {
                     nodes.process(NODE).crash();
                     Side.POLLING.until("others lead", () -> led(admin) == 0);
@@ -62,6 +60,13 @@ final class ManyPartitions {
                 });
                 time("the start after that", this::start);
             }
+            add("fencings besides those of the stops and kills", side.fencings() - 2.0 * rounds);
+        }
+    }
+
+    private void create() throws Exception {
+        for (var topic : topics.entrySet()) {
+            side.clients().createTopic(topic.getKey(), topic.getValue(), 2);
         }
     }
 

@@ -62,7 +62,7 @@ public final class Scale extends Benchmark {
     private List<Integer> sizes = List.of(2_000, 20_000);
 
     @Option(names = "--size-rounds", description = "The rounds for each of these sizes.")
-    private int sizeRounds = 3;
+    private int sizeRounds = 1;
 
     @Option(names = "--quick", description = "A quarter of the records or partitions.")
     private boolean quick;

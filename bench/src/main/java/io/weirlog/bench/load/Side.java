@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -129,12 +130,25 @@ final class Side implements AutoCloseable {
     }
 
     void add(String row, double value) {
-        figures.add(row, name, value);
+        add(row, value, false);
     }
 
     /// Adds a figure of the time between two snapshots, and marks it if the processors were full.
     void add(String row, double value, ProcessorUse before, ProcessorUse after) {
-        figures.add(row, name, value, after.isFullSince(before));
+        add(row, value, after.isFullSince(before));
+    }
+
+    /// Also prints the figure, because a case takes minutes and may fail before its table.
+    private void add(String row, double value, boolean isFull) {
+        System.err.printf(Locale.ROOT, "  %s: %.2f%n", row, value);
+        figures.add(row, name, value, isFull);
+    }
+
+    /// Returns how often Weirlog's controller has fenced brokers.
+    int fencings() throws IOException {
+        var controller = nodes.process(1);
+        // The controller logs the fencing of one broker in capitals, and that of several without.
+        return controller.linesWith(": FENCE") + controller.linesWith(": fence");
     }
 
     @Override
