@@ -43,24 +43,23 @@ sealed interface DivergenceCheck {
 
     private static DivergenceCheck compare(
             LogOutline leader, Optional<LeaderEpoch> lastEpoch, Offset logEnd, Offset droppedDeletesEnd) {
-        var first = leader.batchAt(leader.start());
-        if (logEnd.isBefore(first)) {
-            return new StartOver(first);
+        if (logEnd.isBefore(leader.start()) && logEnd.isBefore(firstBatch(leader))) {
+            return new StartOver(firstBatch(leader));
         }
         if (lastEpoch.isEmpty()) {
-            return ofEmpty(leader, first, logEnd);
+            return ofEmpty(leader, logEnd);
         }
         if (leader.earliestEpoch()
                 .map(earliest -> earliest.isAfter(lastEpoch.get()))
                 .orElse(true)) {
             // A log that ends at 0 has no records that could diverge. Starting over would recreate every partition that
             // its last leader never wrote to, and all of a broker's at once.
-            return logEnd.equals(Offset.ZERO) ? new Prefix() : new StartOver(first);
+            return logEnd.equals(Offset.ZERO) ? new Prefix() : new StartOver(firstBatch(leader));
         }
         var dropped = leader.droppedDeletesEnd();
         boolean mayHaveDeleted = logEnd.isBefore(dropped) && droppedDeletesEnd.isBefore(dropped);
         if (mayHaveDeleted || droppedDeletesEnd.isAfter(leader.end())) {
-            return new StartOver(first);
+            return new StartOver(firstBatch(leader));
         }
         var end = leader.endOfEpoch(lastEpoch.get());
         return end.epoch().equals(lastEpoch.get()) && !logEnd.isAfter(end.endOffset())
@@ -68,13 +67,19 @@ sealed interface DivergenceCheck {
                 : new Diverged(end.epoch(), end.endOffset());
     }
 
+    /// Reads the log's oldest batch, which is rarely cached. The usual answers must do without it, because thousands of
+    /// sessions open after a restart or an election, and the shard would wait for the disk for each.
+    private static Offset firstBatch(LogOutline leader) {
+        return leader.batchAt(leader.start());
+    }
+
     /// Checks a follower without records. A deletion in the middle of a batch, on either replica, may have left the
     /// follower's log end inside one of the leader's batches.
-    private static DivergenceCheck ofEmpty(LogOutline leader, Offset first, Offset logEnd) {
+    private static DivergenceCheck ofEmpty(LogOutline leader, Offset logEnd) {
         if (logEnd.isAfter(leader.end())) {
-            return new StartOver(first);
+            return new StartOver(firstBatch(leader));
         }
-        var batch = logEnd.isBefore(leader.start()) ? first : leader.batchAt(logEnd);
+        var batch = logEnd.isBefore(leader.start()) ? firstBatch(leader) : leader.batchAt(logEnd);
         return batch.equals(logEnd) ? new Prefix() : new StartOver(batch);
     }
 }

@@ -121,6 +121,20 @@ class DivergenceTest {
         }
     }
 
+    @Test
+    void aFollowerThatKeepsItsLogCausesNoRead() {
+        var leader = new PlainLog();
+        var epoch = Optional.of(PlainLog.EPOCH);
+
+        for (var end : List.of(leader.start(), leader.end())) {
+            assertEquals(new DivergenceCheck.Prefix(), DivergenceCheck.of(leader, epoch, end, Offset.ZERO));
+        }
+        assertEquals(
+                new DivergenceCheck.Diverged(PlainLog.EPOCH, leader.end()),
+                DivergenceCheck.of(leader, epoch, new Offset(leader.end + 1), Offset.ZERO));
+        assertEquals(0, leader.reads);
+    }
+
     /// Both from the same beginning; then each is written by other leaders' epochs.
     private static void grow(Log leader, Log follower, Random random) {
         var epoch = 0;

@@ -12,6 +12,7 @@ final class PlainLog implements LogOutline {
     long start = 10;
     long end = 100;
     long synced = Long.MAX_VALUE;
+    int reads;
 
     @Override
     public Offset droppedDeletesEnd() {
@@ -25,6 +26,7 @@ final class PlainLog implements LogOutline {
 
     @Override
     public Offset batchAt(Offset offset) {
+        reads++;
         return offset;
     }
 
