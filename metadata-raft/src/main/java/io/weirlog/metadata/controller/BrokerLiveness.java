@@ -80,7 +80,7 @@ public final class BrokerLiveness {
     public sealed interface Event {
         /// This node leads the quorum now, and has applied its log.
         ///
-        /// @param takesOver whether the brokers knew an active controller until just now
+        /// @param takesOver whether the brokers knew another active controller until just now
         record Activated(long nowMillis, boolean takesOver) implements Event {}
 
         record Deactivated() implements Event {}
@@ -131,6 +131,8 @@ public final class BrokerLiveness {
         long caughtUpIndex;
         Wish wish = Wish.SERVE;
         int openProposals;
+        /// The metadata index at which the draining broker was found to have no leadership left to move.
+        OptionalLong drainedIndex = OptionalLong.empty();
         /// Whether this controller still waits for the broker's first heartbeat.
         boolean awaited;
 
@@ -309,13 +311,21 @@ public final class BrokerLiveness {
                 stream,
                 broker.fenced(),
                 broker.draining(),
-                session.wish != Wish.SERVE && mayStop(image, broker),
+                session.wish != Wish.SERVE && mayStop(image, broker, session),
                 waits ? times.eagerMillis() : times.relaxedMillis());
     }
 
-    /// Whether the broker is fenced, or is draining and has handed over every leadership that it can.
-    private static boolean mayStop(MetadataImage image, BrokerImage broker) {
-        return broker.fenced() || (broker.draining() && LeadershipsToMove.of(image, broker.id()) == 0);
+    /// Whether the broker is fenced, or is draining and has handed over every leadership that it can. The search
+    /// visits all partitions, and a broker asks with every eager heartbeat until it has closed all its logs.
+    private static boolean mayStop(MetadataImage image, BrokerImage broker, Session session) {
+        if (broker.fenced() || !broker.draining()) {
+            return broker.fenced();
+        }
+        var index = OptionalLong.of(image.index());
+        if (!session.drainedIndex.equals(index) && LeadershipsToMove.of(image, broker.id()) == 0) {
+            session.drainedIndex = index;
+        }
+        return session.drainedIndex.equals(index);
     }
 
     private void broken(long stream, long nowMillis) {

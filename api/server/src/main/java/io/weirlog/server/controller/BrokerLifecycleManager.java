@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,8 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private static final int INTERVAL_MILLIS_MAX = 600;
     /// A stopping broker gives up after no controller has answered for this long.
     private static final long GIVE_UP_MILLIS = 1_000;
+    /// A drain waits this long for a controller that may only be busy: it has just moved all the broker's leaderships.
+    private static final long BUSY_GIVE_UP_MILLIS = 5_000;
     private static final Backoff BACKOFF = new Backoff(20, 250);
 
     private final NodeIdentity identity;
@@ -71,6 +74,8 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     private long nextConnectMillis = nowMillis();
     private int retries;
     private long answeredMillis = nowMillis();
+    /// The controller that answered last, until it ends a stream or says that it is not active.
+    private Optional<BrokerId> lastActive = Optional.empty();
     /// Whether the current controller outage has been logged.
     private boolean outageTold;
 
@@ -122,7 +127,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
     /// Waits until the broker is in service. Returns false on a timeout, a failure or a close.
     public boolean awaitInService(Duration timeout) throws InterruptedException {
-        return await(now -> !now.getFenced(), timeout, timeout);
+        return await(now -> !now.getFenced(), timeout, timeout::toMillis);
     }
 
     /// Asks the controller to move this broker's leaderships, and waits until all movable ones have moved.
@@ -130,13 +135,16 @@ public final class BrokerLifecycleManager implements AutoCloseable {
     /// @return false on a timeout, or if no controller answers
     public boolean drain(Duration timeout) throws InterruptedException {
         wish(BrokerWish.BROKER_WISH_DRAIN);
-        return await(BrokerStanding::getMayStop, timeout, Duration.ofMillis(GIVE_UP_MILLIS));
+        return await(
+                BrokerStanding::getMayStop,
+                timeout,
+                () -> lastActive.isPresent() ? BUSY_GIVE_UP_MILLIS : GIVE_UP_MILLIS);
     }
 
     /// Reports that this broker has stopped serving, and waits until it is out of service.
     public boolean stopped(Duration timeout) throws InterruptedException {
         wish(BrokerWish.BROKER_WISH_STOP);
-        return await(BrokerStanding::getFenced, timeout, Duration.ofMillis(GIVE_UP_MILLIS));
+        return await(BrokerStanding::getFenced, timeout, () -> GIVE_UP_MILLIS);
     }
 
     private synchronized void wish(BrokerWish next) {
@@ -156,14 +164,16 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
     }
 
-    /// @param silenceMax the wait ends early once no controller has answered for this long
-    private synchronized boolean await(Predicate<BrokerStanding> condition, Duration timeout, Duration silenceMax)
+    /// @param silenceMillisMax the wait ends early once no controller has answered for this long
+    private synchronized boolean await(
+            Predicate<BrokerStanding> condition, Duration timeout, LongSupplier silenceMillisMax)
             throws InterruptedException {
         long begun = nowMillis();
         while (standing.filter(condition).isEmpty()) {
             long now = nowMillis();
             long left = Math.min(
-                    begun + timeout.toMillis() - now, Math.max(begun, answeredMillis) + silenceMax.toMillis() - now);
+                    begun + timeout.toMillis() - now,
+                    Math.max(begun, answeredMillis) + silenceMillisMax.getAsLong() - now);
             if (left <= 0 || failure.isDone() || closed) {
                 return false;
             }
@@ -234,6 +244,13 @@ public final class BrokerLifecycleManager implements AutoCloseable {
             controllers.failed(life.node);
             connectIn(BACKOFF.jitteredMillis(retries, ThreadLocalRandom.current()));
             LOG.debug("the heartbeats to node {} ended: {}", life.node, reason);
+        }
+    }
+
+    private synchronized void endedByController(HeartbeatStream life) {
+        if (current == life) {
+            lastActive = lastActive.filter(node -> !node.equals(life.node));
+            notifyAll();
         }
     }
 
@@ -339,6 +356,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
                         heardMillis - answeredMillis);
             }
             answeredMillis = heardMillis;
+            lastActive = Optional.of(node);
             controllers.answered();
             // Cap the interval: with a long session timeout the controller would seem silent between heartbeats.
             int interval = Math.clamp(now.getNextHeartbeatMillis(), 1, INTERVAL_MILLIS_MAX);
@@ -355,6 +373,7 @@ public final class BrokerLifecycleManager implements AutoCloseable {
         }
 
         private void elsewhere(NotActive notActive) {
+            endedByController(this);
             current = null;
             controllers.failed(node);
             if (notActive.hasActiveNodeId() && notActive.getActiveNodeId() >= 0) {
@@ -368,11 +387,13 @@ public final class BrokerLifecycleManager implements AutoCloseable {
 
         @Override
         public void onError(Throwable problem) {
+            endedByController(this);
             broken(this, Problems.fromThrowable(problem).getMessage());
         }
 
         @Override
         public void onCompleted() {
+            endedByController(this);
             broken(this, "it ended the stream");
         }
     }

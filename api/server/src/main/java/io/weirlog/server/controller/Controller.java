@@ -226,7 +226,7 @@ public final class Controller implements Submitter, AutoCloseable {
         var now = own instanceof QuorumRole.Active leads ? OptionalLong.of(leads.term()) : OptionalLong.empty();
         if (now.equals(term)) {
             if (now.isPresent() || own instanceof QuorumRole.Following) {
-                former.seen(nowMillis());
+                former.seen(nowMillis(), now.isPresent());
             }
             return;
         }
@@ -241,7 +241,7 @@ public final class Controller implements Submitter, AutoCloseable {
         term = now;
         if (term.isPresent()) {
             LOG.info("this node is the active controller of term {}", term.getAsLong());
-            step(new Event.Activated(nowMillis(), former.wasFound(nowMillis())));
+            step(new Event.Activated(nowMillis(), former.isTakeOver(nowMillis())));
             balancer.activate(nowMillis());
         }
     }

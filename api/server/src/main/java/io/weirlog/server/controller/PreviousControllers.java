@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 final class PreviousControllers {
     private final long sessionMillis;
     private long sinceMillis;
+    private boolean wasThisNode;
     private OptionalLong lastMillis = OptionalLong.empty();
 
     /// @param sessionMillis the brokers' session timeout; nearly all find an active controller within a third of it
@@ -14,7 +15,8 @@ final class PreviousControllers {
     }
 
     /// Records that a controller is active now, on this node or another.
-    void seen(long nowMillis) {
+    void seen(long nowMillis, boolean isThisNode) {
+        wasThisNode = isThisNode;
         if (!isRecent(nowMillis)) {
             sinceMillis = nowMillis;
         }
@@ -25,8 +27,9 @@ final class PreviousControllers {
         return lastMillis.isPresent() && nowMillis - lastMillis.getAsLong() < sessionMillis;
     }
 
-    /// Whether the brokers knew an active controller until just now. Otherwise all are still looking for one.
-    boolean wasFound(long nowMillis) {
-        return isRecent(nowMillis) && lastMillis.getAsLong() - sinceMillis >= sessionMillis / 3;
+    /// Whether the brokers knew another active controller until just now, with which some may have died. A controller
+    /// that succeeds itself was only paused or overloaded, and shorter sessions would fence healthy brokers.
+    boolean isTakeOver(long nowMillis) {
+        return !wasThisNode && isRecent(nowMillis) && lastMillis.getAsLong() - sinceMillis >= sessionMillis / 3;
     }
 }

@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.weirlog.common.BrokerEpoch;
 import io.weirlog.common.BrokerId;
 import io.weirlog.internal.v1.BrokerStanding;
+import io.weirlog.internal.v1.BrokerWish;
 import io.weirlog.internal.v1.ControllerServiceGrpc;
 import io.weirlog.internal.v1.FollowMetadataRequest;
 import io.weirlog.internal.v1.FollowMetadataResponse;
@@ -104,7 +105,9 @@ class ControllerSearchTest {
                         return;
                     }
                     response.onNext(HeartbeatResponse.newBuilder()
-                            .setStanding(BrokerStanding.newBuilder().setNextHeartbeatMillis(intervalMillis))
+                            .setStanding(BrokerStanding.newBuilder()
+                                    .setMayStop(request.getWish() == BrokerWish.BROKER_WISH_DRAIN)
+                                    .setNextHeartbeatMillis(intervalMillis))
                             .build());
                 }
 
@@ -182,6 +185,24 @@ class ControllerSearchTest {
                 assertEquals(
                         List.of("heard 1", "heard 2", "broken 1", "heard 3", "broken 2"),
                         controller.events.stream().distinct().limit(5).toList());
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aDrainWaitsForABusyController() throws Exception {
+        try (var controller = new Telling(true);
+                var connections = connections()) {
+            var controllers = controllers(Map.of(new BrokerId(1), controller.address()));
+
+            try (var life = new BrokerLifecycleManager(
+                    BROKER, controllers, connections, new BrokerEpoch(1), UUID.randomUUID(), () -> 0)) {
+                assertTrue(life.awaitInService(Duration.ofSeconds(20)));
+                // Two silent streams take two seconds.
+                controller.unansweredStreams = controller.streams.get() + 1;
+
+                assertTrue(life.drain(Duration.ofSeconds(20)));
             }
         }
     }
