@@ -78,6 +78,7 @@
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <!-- What is deployed is checked by what reads it: the node, Helm, the API of Kubernetes. -->
+        <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-testing</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>

@@ -46,6 +46,12 @@
       </dependencies>
     </profile>
     <profile>
+      <id>web</id>
+      <dependencies>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId><version>${spring-boot.version}</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- MirrorMaker, and the Kafka broker at its other end. -->
       <id>mirror</id>
       <dependencies>

@@ -10,6 +10,10 @@ public enum Tool {
     PYTHON_BUILD(
             "Python's tools for packages (python3-build, python3-pip, python3-setuptools, python3-wheel)",
             "/usr/bin/python3 -c 'import setuptools, build, pip, wheel'"),
+    PYTHON_WEB("gunicorn and aiohttp (gunicorn, python3-aiohttp)", "/usr/bin/python3 -c 'import gunicorn, aiohttp'"),
+    PYTHON_TELEMETRY(
+            "OpenTelemetry's SDK for Python (.ci/install)",
+            "test -d .ci/target/python/lib/python3.11/site-packages/opentelemetry"),
     NODE_LIBRARY("the Node library (npm ci in api/node)", "command -v node && test -e api/node/dist/index.js"),
     GIT("git, and a checkout that it made", "git rev-parse HEAD"),
     NODE_GRPC(
@@ -30,6 +34,7 @@ public enum Tool {
     KAFKA_PYTHON("kafka-python (python3-kafka)", "/usr/bin/python3 -c 'import kafka'"),
     FLINK("Flink (deploy/programs/fetch)", "test -d deploy/programs/target/flink"),
     SPRING_KAFKA("Spring Kafka (deploy/programs/fetch)", "test -d deploy/programs/target/spring"),
+    SPRING_WEB("Spring Boot's web server (deploy/programs/fetch)", "test -d deploy/programs/target/web"),
     MIRROR_MAKER("MirrorMaker and Kafka's broker (deploy/programs/fetch)", "test -d deploy/programs/target/mirror"),
     BROWSER(
             "Chromium and Playwright (chromium, and npm ci in deploy/console)",

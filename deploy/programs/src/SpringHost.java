@@ -1,5 +1,4 @@
 import io.weirlog.client.Producer;
-import io.weirlog.client.TlsOptions;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import java.io.IOException;
@@ -18,35 +17,30 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /// A Spring Boot service that writes a record for each request. On SIGTERM Spring finishes the requests, and then
-/// closes
-/// the producer and the client.
+/// closes the producer and the client.
 @EnableAutoConfiguration
 @RestController
-public class Host {
+public class SpringHost {
     private final Producer producer;
 
-    Host(Producer producer) {
+    SpringHost(Producer producer) {
         this.producer = producer;
     }
 
     public static void main(String[] arguments) {
         // Spring would not find the classes of a source file with the default loader.
-        Thread.currentThread().setContextClassLoader(Host.class.getClassLoader());
-        new SpringApplicationBuilder(Host.class)
+        Thread.currentThread().setContextClassLoader(SpringHost.class.getClassLoader());
+        new SpringApplicationBuilder(SpringHost.class)
                 .properties("server.address=127.0.0.1", "server.port=" + System.getenv("PORT"))
                 .run(arguments);
     }
 
     @Bean
     static WeirlogClient client() {
-        var builder = WeirlogClient.builder()
+        return WeirlogClient.builder()
                 .bootstrap(System.getenv("WEIRLOG_BOOTSTRAP").split(","))
-                .token(Host::token);
-        var authority = System.getenv("WEIRLOG_CA");
-        if (authority != null) {
-            builder.tls(TlsOptions.trusting(Path.of(authority)));
-        }
-        return builder.build();
+                .token(SpringHost::token)
+                .build();
     }
 
     @Bean
