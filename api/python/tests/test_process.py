@@ -3,6 +3,7 @@
 import importlib.util
 import signal
 import subprocess
+import sys
 import unittest
 
 from fake_broker import FakeBrokerTest
@@ -127,6 +128,24 @@ class HostTest(FakeBrokerTest):
                 assert [os.wait()[1] for _ in range(3)] == [0, 0, 0] and len(threads) == 1, threads
         """
         self.assertEqual(["a"] * 9, self.output(source))
+
+    @unittest.skipUnless(sys.platform == "linux", "needs /proc")
+    def test_busy_children_inherit_no_poller_from_a_closed_client(self) -> None:
+        source = f"""
+            def write(count):
+                with weirlog.Client({self.broker.address!r}) as client:
+                    producer = client.producer(linger=0)
+                    return client, producer, [producer.send("t", "a").result() for _ in range(count)]
+            kept = write(1)
+            for _ in range(3):
+                if not os.fork():
+                    signal.alarm(30)
+                    assert not [one for one in os.scandir("/proc/self/fd") if "eventpoll" in os.readlink(one)]
+                    write(30)
+                    os._exit(0)
+            print(*(os.wait()[1] for _ in range(3)))
+        """
+        self.assertEqual(["0"] * 3, self.output(source))
 
     @unittest.skipUnless(importlib.util.find_spec("gevent"), "needs gevent")
     def test_gevent_works_with_init_gevent_and_names_it_otherwise(self) -> None:

@@ -12,6 +12,7 @@ from time import monotonic
 from typing import Any, ClassVar, TypeVar
 
 from ._errors import ForkedError, closed
+from ._forks import NativeThreads
 
 T = TypeVar("T")
 Work = Coroutine[Any, Any, T]
@@ -31,6 +32,7 @@ class _LoopThread:
     """Serves one client. Under gevent it serves all, because greenlets share a thread, which can run only one loop."""
 
     live: ClassVar[set["_LoopThread"]] = set()
+    native: ClassVar = NativeThreads()
 
     def __init__(self, predecessors: list["_LoopThread"]) -> None:
         self.loop = asyncio.new_event_loop()
@@ -44,6 +46,8 @@ class _LoopThread:
         if host := next((one for one in shared if one.users), None):
             host.users += 1
             return host
+        if not cls.live:
+            cls.native.before_first_client()
         cls.live.add(host := cls(shared))
         try:
             host.thread.start()
@@ -65,6 +69,7 @@ class _LoopThread:
         self.loop.run_until_complete(_finish_tasks())
         self.loop.close()
         self._join_others(_JOIN_SECONDS)
+        self.native.after_client()
         self.live.discard(self)
 
 
@@ -156,13 +161,18 @@ class Runtime:
         self._loop = self._host.loop
         return self._loop
 
+    @staticmethod
+    def _before_fork() -> None:
+        if not _LoopThread.live:
+            _LoopThread.native.wait()
+
     @classmethod
     def _after_fork(cls) -> None:
         cls.forked = bool(_LoopThread.live)
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=Runtime._after_fork)
+    os.register_at_fork(before=Runtime._before_fork, after_in_child=Runtime._after_fork)
 
 
 def from_any_thread(action: Callable[[Any], object]) -> Callable[[Any], None]:
