@@ -68,10 +68,6 @@ class Cluster:
         self._identity: Identity | None = None
         self._closed = asyncio.Event()
 
-    @property
-    def id(self) -> str:
-        return self._identity.name if self._identity else ""
-
     async def call(self, method: str, request: Message, response: type[R], *, writes: Writes = None) -> R:
         return await self.retry(lambda to, timeout: to.call(method, request, response, timeout), writes=writes)
 
