@@ -148,6 +148,24 @@ class TlsTest(FakeBrokerTest):
         self.broker.start(credentials)
         self.assertEqual(2, sent.result().offset)
 
+    def test_a_process_without_other_calls_reconnects_after_an_outage(self) -> None:
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        _, credentials = certify(folder)
+        self.broker = self.start_broker(credentials=credentials)
+        self.broker.stop()
+        program = self.program(f"""
+            import weirlog
+            tls = weirlog.Tls("{folder}/crt", "{folder}/crt", "{folder}/key")
+            with weirlog.Client(ADDRESS, tls=tls, token=lambda: print("attempt") or "t") as client:
+                client.append("t", 0, ["a"])
+        """)
+        assert program.stdout
+        for _ in range(3):
+            program.stdout.readline()
+        self.broker.start(credentials)
+        errors = program.communicate(timeout=2 * DEADLINE)[1]
+        self.assertEqual(["a"], self.broker.values, errors)
+
 
 class ProxyTest(FakeBrokerTest):
     def setUp(self) -> None:

@@ -159,6 +159,8 @@ class Cluster:
     def _on_failure(self, to: Connection, failure: Failure) -> None:
         if failure.reason == "CLUSTER_MISMATCH":
             self._on_mismatch(to, failure)
+        elif failure.reason in ("UNAVAILABLE", "TLS_FAILED"):
+            to.keep_connecting()
         if failure.of_broker:
             self.avoid(to.address)
         # A channel reconnects by itself, but always with its first certificate.

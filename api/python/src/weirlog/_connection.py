@@ -21,13 +21,12 @@ from ._transport import Transport
 
 R = TypeVar("R", bound=Message)
 
+_PROBE_SECONDS = 30.0
 
-def _check_gevent() -> None:
-    """A stream's threads are greenlets under gevent. Unless gRPC knows that, they block the whole process."""
-    core = sys.modules.get("grpc._cython.cygrpc")
-    if under_gevent() and not getattr(core, "g_gevent_activated", True):
-        advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
-        raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
+
+def _blocks_gevent() -> bool:
+    """gRPC's threads are greenlets under gevent. Unless gRPC knows that, a long call blocks the whole process."""
+    return under_gevent() and not getattr(sys.modules.get("grpc._cython.cygrpc"), "g_gevent_activated", True)
 
 
 class Stream(Generic[R]):
@@ -94,6 +93,7 @@ class Connection:
         self.verified_at = -inf
         self.tls_files = transport.tls_files()
         self._channel, self.route = transport.open(address, self.tls_files)
+        self._probe: grpc.Future | None = None
         self._closed = False
 
     @property
@@ -123,9 +123,22 @@ class Connection:
 
     def stream(self, method: str, response: type[R]) -> Stream[R]:
         self._check_open()
-        _check_gevent()
+        if _blocks_gevent():
+            advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
+            raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
         opener = self._channel.stream_stream(f"/weirlog.v1.{method}", response_deserializer=response.FromString)
         return Stream(opener, self)
+
+    def keep_connecting(self) -> None:
+        """Starts a call that waits for the broker, and ignores its answer.
+
+        gRPC 1.51 polls its sockets only every 5 s unless a call is in flight, and calls fail at once during an outage.
+        A TLS handshake would time out again and again.
+        """
+        if not (self._closed or _blocks_gevent() or (self._probe and not self._probe.done())):
+            describe = self._channel.unary_unary("/weirlog.v1.ClusterService/DescribeCluster")
+            self._probe = describe.future(b"", timeout=_PROBE_SECONDS, metadata=self.metadata(), wait_for_ready=True)
+            self._probe.add_callback(self.transport.note_thread)
 
     def metadata(self) -> list[tuple[str, str]]:
         headers = [("weirlog-client-id", self.transport.client_id), *(self.expected.headers() if self.expected else ())]
@@ -134,6 +147,7 @@ class Connection:
     def close(self) -> None:
         self._closed = True
         self._channel.close()
+        self._probe = None
 
     def _check_open(self) -> None:
         if self._closed:
