@@ -34,8 +34,8 @@ def until(condition: Callable[..., object]) -> None:
         time.sleep(0.01)
 
 
-def texts(consumer, count):
-    found = []
+def texts(consumer: weirlog.Consumer, count: int) -> list[str]:
+    found: list[str] = []
     while len(found) < count:
         records = consumer.poll(DEADLINE, max_records=count - len(found))
         assert records, f"only {found} came"
@@ -45,34 +45,36 @@ def texts(consumer, count):
 
 @unittest.skipUnless(ADDRESS, "needs a broker in WEIRLOG_TEST_ADDRESS")
 class BrokerTest(unittest.TestCase):
-    def setUp(self):
+    def setUp(self) -> None:
         self.client = self.enterContext(weirlog.Client(ADDRESS))
         self.name = new_name()
 
-    def topic(self, *values, partitions=1, configs=None):
+    def topic(
+        self, *values: str | weirlog.NewRecord, partitions: int = 1, configs: dict[str, str] | None = None
+    ) -> str:
         name = new_name()
         self.client.create_topic(name, partitions, configs=configs)
         if values:
             self.client.append(name, 0, values)
         return name
 
-    def stored(self, topic):
+    def stored(self, topic: str) -> list[str]:
         return [record.text for record in self.client.fetch(topic, 0, 0).records]
 
-    def committed(self):
+    def committed(self) -> list[int]:
         return list(self.client.describe_group(self.name).committed.values())
 
-    def unserved_address(self, listening=False):
+    def unserved_address(self, listening: bool = False) -> str:
         own = self.enterContext(socket.socket())
         own.bind(("127.0.0.1", 0))
         if listening:
             own.listen()
         return f"127.0.0.1:{own.getsockname()[1]}"
 
-    def program(self, source):
+    def program(self, source: str) -> subprocess.Popen[str]:
         """Starts a program that has a `client`."""
         source = f"import os, sys, weirlog\nclient = weirlog.Client({ADDRESS!r})\n{textwrap.dedent(source)}"
-        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
-        process = self.enterContext(subprocess.Popen([sys.executable, "-u", "-c", source], text=True, **pipes))
+        command = [sys.executable, "-u", "-c", source]
+        process = self.enterContext(subprocess.Popen(command, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
         self.addCleanup(process.kill)
         return process
