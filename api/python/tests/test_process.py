@@ -71,6 +71,22 @@ class InterruptionTest(FakeBrokerTest):
         """
         self.assertIn("1 jobs did not end", self.interrupted(source, "Settle").communicate(timeout=DEADLINE)[1])
 
+    def test_a_signal_that_does_not_wake_the_main_thread_stops_a_worker(self) -> None:
+        self.broker.hold("Take")
+        for kind, run in (("Client", ""), ("aio.Client", "asyncio.run")):
+            self.broker.calls.clear()
+            program = self.program(f"""
+                import asyncio, threading, weirlog
+                threading.Thread(target=threading.Event().wait, daemon=True).start()
+                signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+                client = weirlog.{kind}(ADDRESS, timeout=600)
+                client.stop_on_signals()
+                {run}(client.work("q", print))
+            """)
+            until(lambda: "Take" in self.broker.calls)
+            program.terminate()
+            self.assertEqual(0, program.wait(DEADLINE))
+
     def test_an_async_handler_that_exits_ends_its_program(self) -> None:
         program = self.program("""
             import asyncio, sys, weirlog

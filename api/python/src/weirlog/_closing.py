@@ -20,7 +20,7 @@ from time import monotonic
 from typing import TYPE_CHECKING
 
 from ._errors import WeirlogError
-from ._runtime import Work
+from ._runtime import Work, waking_for_signals
 
 if TYPE_CHECKING:
     from ._session import Session
@@ -89,7 +89,8 @@ async def close_async(session: "Session", close: Close, timeout: float | None = 
     waiting = asyncio.wrap_future(future)
     waiting.add_done_callback(asyncio.Future.exception)  # The failures of a close without a waiter are logged already.
     try:
-        await asyncio.wait([waiting], timeout=GRACE_SECONDS if detach else None)
+        with waking_for_signals():
+            await asyncio.wait([waiting], timeout=GRACE_SECONDS if detach else None)
     finally:
         session.note_abandoned(future)
     if future.done():

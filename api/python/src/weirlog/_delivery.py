@@ -10,7 +10,7 @@ from ._errors import WeirlogError
 from ._lane import Batch, Results
 from ._proto import common_pb2
 from ._records import Written
-from ._runtime import Runtime, check_fork, log
+from ._runtime import Runtime, check_fork, log, waking_for_signals
 from ._serialize import entry_of
 from ._tracing import Tracing
 
@@ -81,7 +81,8 @@ class Delivery:
     def __await__(self) -> Generator[Any, None, Written]:
         check_fork()
         while not self.done():
-            yield from asyncio.wrap_future(self._future).__await__()
+            with waking_for_signals():
+                yield from asyncio.wrap_future(self._future).__await__()
         return self.result()
 
     def _outcome(self) -> Written | WeirlogError:

@@ -6,8 +6,9 @@ import logging
 import os
 import sys
 import threading
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
+from math import inf
 from time import monotonic
 from typing import Any, ClassVar, TypeVar
 
@@ -20,6 +21,8 @@ Work = Coroutine[Any, Any, T]
 log = logging.getLogger("weirlog")
 
 _JOIN_SECONDS = 5.0
+# A signal that arrives just before a wait, or at another thread, is handled only when the main thread wakes.
+_WAKE_SECONDS = 0.5
 _WAIT_IN_CALLBACK = "a callback runs on the client's thread and must not wait for the client"
 
 
@@ -121,13 +124,18 @@ class Runtime:
             future.cancel()
 
     async def run_async(self, work: Work[T]) -> T:
-        return await asyncio.wrap_future(self.submit(work))
+        with waking_for_signals():
+            return await asyncio.wrap_future(self.submit(work))
 
     def wait(self, future: Future[T], timeout: float | None = None) -> T:
         check_fork()
         if self.is_current and not future.done():
             raise RuntimeError(_WAIT_IN_CALLBACK)
-        return future.result(timeout)
+        end = inf if timeout is None else monotonic() + timeout
+        while not future.done() and (left := end - monotonic()) > 0:
+            with contextlib.suppress(TimeoutError):
+                future.exception(min(left, _WAKE_SECONDS))
+        return future.result(0)
 
     def soon(self, action: Callable[[], object]) -> None:
         """Takes no lock, so signal handlers may call it. Does nothing unless the loop runs."""
@@ -173,6 +181,23 @@ class Runtime:
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(before=Runtime._before_fork, after_in_child=Runtime._after_fork)
+
+
+@contextlib.contextmanager
+def waking_for_signals() -> Iterator[None]:
+    """Wakes the program's event loop regularly while the block waits."""
+    loop = asyncio.get_running_loop()
+    timer: asyncio.TimerHandle
+
+    def wake() -> None:
+        nonlocal timer
+        timer = loop.call_later(_WAKE_SECONDS, wake)
+
+    timer = loop.call_later(_WAKE_SECONDS, wake)
+    try:
+        yield
+    finally:
+        timer.cancel()
 
 
 def from_any_thread(action: Callable[[Any], object]) -> Callable[[Any], None]:

@@ -19,7 +19,7 @@ from ._delivery import Delivery, TracedSend
 from ._producer import ProducerCore
 from ._queues import Job
 from ._records import Data, Headers, encode, to_bytes
-from ._runtime import T, Work
+from ._runtime import T, Work, waking_for_signals
 from ._serialize import entry
 from ._session import Session
 from ._subscription import Subscription
@@ -171,7 +171,8 @@ class Client(BaseClient):
         )
         running = self._session.runtime.submit(worker.run())
         try:
-            await asyncio.shield(asyncio.wrap_future(running))
+            with waking_for_signals():
+                await asyncio.shield(asyncio.wrap_future(running))
         finally:
             if not running.done():
                 await close_async(self._session, worker.close)
