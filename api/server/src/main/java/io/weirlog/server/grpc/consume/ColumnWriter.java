@@ -3,7 +3,6 @@ package io.weirlog.server.grpc.consume;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.weirlog.record.RecordReader;
 import io.weirlog.v1.Batch;
@@ -29,7 +28,7 @@ final class ColumnWriter implements RecordSink {
 
     /// @param expectedBytes the initial room for the values
     ColumnWriter(int expectedBytes) {
-        values = new Column(PooledByteBufAllocator.DEFAULT.directBuffer(expectedBytes));
+        values = new Column(DecodeBuffers.take(expectedBytes));
     }
 
     @Override
@@ -86,7 +85,7 @@ final class ColumnWriter implements RecordSink {
 
     @Override
     public void close() {
-        values.data.release();
+        DecodeBuffers.release(values.data);
     }
 
     private static final class Column {

@@ -10,7 +10,6 @@ import io.weirlog.record.CheckedBatches;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.network.PooledBuffers;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.Backlog;
 import io.weirlog.server.partition.IsolationLevel;
@@ -37,7 +36,6 @@ public final class PartitionReader {
     static final int FAILURES_LOGGED_PER_MINUTE_MAX = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
-    private static final PooledBuffers BUFFERS = new PooledBuffers();
 
     private final TopicLookup topics;
     private final PartitionReads reads;
@@ -142,15 +140,16 @@ public final class PartitionReader {
     /// @return a problem if the first batch is damaged; the client may have sound batches before later damage
     Optional<Problem> validate(TopicPartition id, LogSlice slice, long firstOffset) {
         var endOffset = slice.nextOffset().value();
-        var memory = BUFFERS.take(slice.length());
+        var memory = DecodeBuffers.take(slice.length());
         OptionalInt damaged;
         try {
-            slice.copyTo(memory.buffer());
-            damaged = firstDamaged(memory.buffer().flip(), firstOffset, endOffset);
+            var bytes = memory.nioBuffer(0, slice.length());
+            slice.copyTo(bytes);
+            damaged = firstDamaged(bytes.flip(), firstOffset, endOffset);
         } catch (IOException e) {
             return Optional.of(problems.of(id, reads.refusal(id, e)));
         } finally {
-            memory.release().run();
+            DecodeBuffers.release(memory);
         }
         if (damaged.isPresent()) {
             reads.report(id, OffsetRange.of(firstOffset, Math.max(endOffset, firstOffset + 1)), Optional.empty());
@@ -186,16 +185,16 @@ public final class PartitionReader {
             long firstOffset,
             BatchDecoder.Room room,
             RecordSink sink) {
-        var memory = BUFFERS.take(slice.length());
+        var memory = DecodeBuffers.take(slice.length());
         try {
-            slice.copyTo(memory.buffer());
+            var bytes = memory.nioBuffer(0, slice.length());
+            slice.copyTo(bytes);
             long endOffset = slice.nextOffset().value();
-            return decode(
-                    id, new BatchDecoder.Source(memory.buffer().flip(), aborted, firstOffset, endOffset), room, sink);
+            return decode(id, new BatchDecoder.Source(bytes.flip(), aborted, firstOffset, endOffset), room, sink);
         } catch (IOException e) {
             return new Decoded.Failed(problems.of(id, reads.refusal(id, e)));
         } finally {
-            memory.release().run();
+            DecodeBuffers.release(memory);
         }
     }
 
