@@ -68,6 +68,6 @@ public class SpringHost {
     @ExceptionHandler(WeirlogException.class)
     @ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
     String failed(WeirlogException failure) {
-        return failure.getMessage();
+        return failure.outcome().orElseThrow().name().replace("APPEND_OUTCOME_", "") + " " + failure.getMessage();
     }
 }

@@ -21,7 +21,7 @@ if (cluster.isPrimary) {
       if (request.method === 'POST') await producer.send(WEIRLOG_TOPIC, { value: request.url.split('/').at(-1) });
       response.end();
     } catch (error) {
-      response.writeHead(503).end(error.message);
+      response.writeHead(503).end(`${error.outcome} ${error.message}`);
     }
   }).listen(Number(PORT), '127.0.0.1');
   // The process ends only if the client leaves no timer or socket behind.

@@ -24,7 +24,7 @@ async def write(request: web.Request) -> web.Response:
         delivery = await request.app["producer"].send(TOPIC, request.match_info["id"])
         await delivery
     except weirlog.WeirlogError as error:
-        return web.Response(status=503, text=str(error))
+        return web.Response(status=503, text=f"{error.outcome} {error}")
     return web.Response()
 
 

@@ -19,6 +19,6 @@ def application(request: WSGIEnvironment, respond: StartResponse) -> list[bytes]
             producer.send(TOPIC, request["PATH_INFO"].removeprefix("/records/")).result()
     except weirlog.WeirlogError as error:
         respond("503 Service Unavailable", [])
-        return [str(error).encode()]
+        return [f"{error.outcome} {error}".encode()]
     respond("200 OK", [])
     return []

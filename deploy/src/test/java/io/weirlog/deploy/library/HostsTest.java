@@ -160,6 +160,9 @@ class HostsTest {
                 List.of(),
                 host.succeeded.stream().filter(id -> !stored.contains(id)).toList(),
                 host.topic);
+        host.refused.forEach((id, answer) -> assertTrue(
+                answer.startsWith("503 UNKNOWN ") || (answer.startsWith("503 NOT_APPENDED ") && !stored.contains(id)),
+                () -> host.topic + " answered request " + id + " with " + answer));
         System.out.printf(
                 "%s: %d succeeded, %d refused, %d stored%n",
                 host.topic, host.succeeded.size(), host.refused.size(), stored.size());
