@@ -93,6 +93,19 @@ class PlainReadersTest extends StreamRelay {
     }
 
     @Test
+    void aStartBeyondTheEndWithTheEpochOfAnotherLogIsOutOfRange() throws InterruptedException {
+        write(0, "v", 1);
+        var position =
+                partition(0).setStart(StartPosition.newBuilder().setOffset(5)).setLastLeaderEpoch(99);
+        var stream = new Consuming(1)
+                .begin(whole().setPartitions(ExplicitPartitions.newBuilder().addPartitions(position)));
+        var problem = stream.responses.next(ConsumeResponse::hasProblem).getProblem();
+        assertEquals(
+                ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                problem.getProblem().getReason());
+    }
+
+    @Test
     void aCallForAnotherClusterIdIsRefused() {
         var id = cluster.node(1)
                 .cluster()

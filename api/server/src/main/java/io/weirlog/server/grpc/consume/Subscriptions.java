@@ -146,7 +146,7 @@ final class Subscriptions {
         });
     }
 
-    private static Optional<PartitionProblem> place(Beginning beginning, Position found, boolean mayAsk) {
+    private Optional<PartitionProblem> place(Beginning beginning, Position found, boolean mayAsk) {
         var cursor = beginning.cursor();
         return switch (found) {
             case Position.At(var offset) -> {
@@ -155,7 +155,7 @@ final class Subscriptions {
             }
             // The first read decides. The lookup knows no epoch, and reports a truncated offset as out of range.
             case Position.Failed _
-            when cursor.lastEpoch.isPresent() && beginning.start().getOffset() > 0 -> {
+            when hasPossibleEpoch(cursor) && beginning.start().getOffset() > 0 -> {
                 cursor.position = beginning.start().getOffset();
                 yield Optional.empty();
             }
@@ -173,6 +173,16 @@ final class Subscriptions {
                         .build());
             }
         };
+    }
+
+    /// A read refuses the epoch of another log as invalid, and groups reset only an offset that is out of range.
+    private boolean hasPossibleEpoch(Cursor cursor) {
+        return cursor.lastEpoch.isPresent()
+                && topics.image()
+                        .partition(cursor.id)
+                        .filter(partition -> cursor.lastEpoch.getAsInt()
+                                <= partition.leaderEpoch().value())
+                        .isPresent();
     }
 
     private AssignedPartition assigned(Cursor cursor) {
