@@ -22,19 +22,20 @@
 {{- end -}}
 
 {{/*
-The tokens that a chart before 0.4 wrote into its manifest and that have not been replaced since, by secret. They must
-stay in the manifest: Helm deletes a key that leaves it, and cannot roll back to an object that has left it but exists.
+The part of weirlog.tokenSecrets that is in the manifest. A secret leaves it once the user has replaced its token, unless
+it has a copy to update. Until then it must stay: Helm deletes a key that leaves the manifest, and cannot roll back to an
+object that has left it but exists.
 */}}
-{{- define "weirlog.inheritedTokens" -}}
-{{- $tokens := dict -}}
-{{- range $name, $_ := include "weirlog.tokenSecrets" . | fromJson -}}
+{{- define "weirlog.renderedSecrets" -}}
+{{- $secrets := dict -}}
+{{- range $name, $namespaces := include "weirlog.tokenSecrets" . | fromJson -}}
 {{- $live := include "weirlog.liveSecret" (dict "root" $ "namespace" $.Release.Namespace "name" $name) | fromJson -}}
 {{- $token := dig "data" "token" "" $live -}}
-{{- $older := dig "metadata" "labels" "helm.sh/chart" "" $live | regexMatch "-0[.][123][.]" -}}
-{{- $unchanged := dig "metadata" "annotations" "weirlog.io/inherited" "" $live | eq (sha256sum $token) -}}
-{{- if and $token (or $older $unchanged) -}}
-{{- $_ := set $tokens $name $token -}}
+{{- /* Charts before 0.4 wrote no digest. */ -}}
+{{- $unchanged := dig "metadata" "annotations" "weirlog.io/rendered-token" (sha256sum $token) $live | eq (sha256sum $token) -}}
+{{- if or (not $token) $unchanged (rest $namespaces) -}}
+{{- $_ := set $secrets $name $namespaces -}}
 {{- end -}}
 {{- end -}}
-{{- toJson $tokens -}}
+{{- toJson $secrets -}}
 {{- end -}}

@@ -2,6 +2,11 @@
 {{- $check := include "weirlog.checkValues" . | fromJson }}
 {{- if $check.enabled }}
 {{- $connected := include "weirlog.isConnected" . }}
+{{- /* An installation may be `helm template --dry-run=server`. */}}
+{{- $appliedByHelm := false }}
+{{- if .Release.IsUpgrade }}
+{{- $appliedByHelm = $connected }}
+{{- end }}
 {{- $files := pick (include "weirlog.files" . | fromYaml) "weirlog.yaml" "start.sh" }}
 {{- range list "check.sh" "fewer-brokers.sh" }}
 {{- $_ := set $files . ($.Files.Get (print "files/" .)) }}
@@ -35,25 +40,10 @@
 {{- end }}
 {{- end }}
 {{- else }}
-{{- with include "weirlog.inheritedTokens" $ | fromJson }}
-{{- range $secret, $_ := . }}
+{{- range $secret, $_ := include "weirlog.renderedSecrets" $ | fromJson }}
 {{- $role := splitList "-" $secret | last | upper }}
 {{- $variables = append $variables (dict "name" (printf "NEXT_%s_TOKEN" $role) "valueFrom" (dict "secretKeyRef" (dict "name" $name "key" $secret))) }}
 {{- $variables = append $variables (dict "name" (printf "LIVE_%s_TOKEN" $role) "valueFrom" (dict "secretKeyRef" (dict "name" $secret "key" "token" "optional" true))) }}
-{{- end }}
----
-# The job compares the tokens in this revision's manifest with the current ones.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "weirlog.clientLabels" $ | nindent 4 }}
-  annotations:
-    helm.sh/hook: pre-rollback
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-type: Opaque
-data: {{ toJson . }}
 {{- end }}
 {{- end }}
 {{- $template := include "weirlog.jobTemplate" (dict
@@ -68,7 +58,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   {{- /* `kubectl apply` treats a hook as an ordinary job, whose pod is immutable. */}}
-  name: {{ $name }}{{ if not $connected }}-{{ sha256sum $template | trunc 8 }}{{ end }}
+  name: {{ $name }}{{ if not $appliedByHelm }}-{{ sha256sum $template | trunc 7 }}{{ end }}
   labels:
     {{- include "weirlog.clientLabels" $ | nindent 4 }}
   annotations:

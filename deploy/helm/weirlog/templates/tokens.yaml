@@ -1,36 +1,30 @@
 {{- /*
-A hook creates each missing secret. The manifest then has no token that a rollback could bring back. Tools that only
-render the chart get empty secrets, which token-job.yaml fills.
+The secrets are ordinary objects, so that --no-hooks creates them too. Tools that only render the chart get them empty,
+and token-job.yaml fills them.
 */}}
-{{- $inherited := include "weirlog.inheritedTokens" . | fromJson }}
-{{- range $name, $namespaces := include "weirlog.tokenSecrets" . | fromJson }}
-{{- $byHook := and (include "weirlog.isConnected" $) (not (hasKey $inherited $name)) }}
-{{- $token := "" }}
-{{- range $namespace := $namespaces }}
-{{- $stored := include "weirlog.liveSecret" (dict "root" $ "namespace" $namespace "name" $name) | fromJson | dig "data" "token" "" }}
-{{- $token = or $token $stored (randAlphaNum 48 | b64enc) }}
-{{- if not (and $byHook (eq $stored $token)) }}
+{{- $connected := include "weirlog.isConnected" . }}
+{{- $tokens := dict }}
+{{- range $name, $namespaces := include "weirlog.renderedSecrets" . | fromJson }}
+{{- $live := include "weirlog.liveSecret" (dict "root" $ "namespace" $.Release.Namespace "name" $name) | fromJson }}
+{{- $token := dig "data" "token" "" $live | default (randAlphaNum 48 | b64enc) }}
+{{- $_ := set $tokens $name $token }}
+{{- range $namespaces }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $name }}
-  namespace: {{ $namespace }}
+  namespace: {{ . }}
   labels:
     {{- include "weirlog.labels" $ | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
-    {{- if $byHook }}
-    helm.sh/hook: pre-install,pre-upgrade
-    # These two let an older chart adopt the secret.
-    meta.helm.sh/release-name: {{ $.Release.Name | quote }}
-    meta.helm.sh/release-namespace: {{ $.Release.Namespace | quote }}
-    {{- else if hasKey $inherited $name }}
-    weirlog.io/inherited: {{ sha256sum $token | quote }}
+    {{- if not (include "weirlog.hasTokenJob" $) }}
+    weirlog.io/rendered-token: {{ sha256sum $token | quote }}
     {{- end }}
 type: Opaque
 {{- if not (include "weirlog.hasTokenJob" $) }}
-{{- if not (include "weirlog.isConnected" $) }}
+{{- if not $connected }}
 # WARNING: each rendering draws another token. Set auth.existingSecret and auth.existingMetricsSecret.
 {{- end }}
 data:
@@ -38,4 +32,18 @@ data:
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if and $tokens $connected (include "weirlog.checkValues" . | fromJson).enabled }}
+---
+# The check before a rollback compares this revision's tokens with the current ones.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "weirlog.fullname" . }}-check-rollback
+  labels:
+    {{- include "weirlog.clientLabels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+type: Opaque
+data: {{ toJson $tokens }}
 {{- end }}

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The source of tokens: a job if the chart is only rendered, and a hook if Helm sees Kubernetes.
+/// The source of tokens: a job if the chart is only rendered, and the manifest if Helm sees Kubernetes.
 @Tag("long")
 @Tag("side-by-side")
 class ChartTokenJobTest {
@@ -85,18 +85,29 @@ class ChartTokenJobTest {
     }
 
     @Test
-    void aHookDrawsTheTokenOnceAndUpdatesItsCopy(@TempDir Path folder) throws IOException {
+    void helmDrawsTheTokenOnceAndUpdatesItsCopyWithoutHooks(@TempDir Path folder) throws IOException {
         var installed = new Chart(List.of()).upgrade(folder, values(""));
         assertEquals(
-                List.of(true, true),
+                List.of(false, false),
                 installed.all("Secret").stream().map(ChartTokenJobTest::isHook).toList());
         assertEquals(List.of(), installed.all("Role"));
-        assertEquals(List.of(), installed.upgrade(folder, values("")).all("Secret"));
+        assertEquals(
+                installed.all("Secret"), installed.upgrade(folder, values("")).all("Secret"));
 
         installed.all("Secret").getFirst().getAsJsonObject("data").addProperty("token", "bmV3");
         var replaced = installed.upgrade(folder, values(""));
-        assertEquals(List.of("monitoring"), each(replaced, "Secret", "metadata.namespace"));
-        assertEquals(List.of("bmV3"), each(replaced, "Secret", "data.token"));
+        assertTrue(replaced.all("Secret").stream().noneMatch(ChartTokenJobTest::isHook));
+        assertEquals(List.of("bmV3", "bmV3"), each(replaced, "Secret", "data.token"));
+    }
+
+    @Test
+    void theCheckOfARollbackKnowsTheTokensThatWereJustDrawn(@TempDir Path folder) throws IOException {
+        var chart = new Chart(List.of()).upgrade(folder, "auth.enabled=true");
+        for (var name : List.of("weirlog-admin", "weirlog-metrics")) {
+            assertEquals(
+                    Documents.string(chart.get("Secret", name), "data.token"),
+                    Documents.string(chart.get("Secret", "weirlog-check-rollback"), "data." + name));
+        }
     }
 
     /// Helm would delete a token that an earlier revision rendered and the next one omits.

@@ -3,6 +3,7 @@ package io.weirlog.deploy.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Tool;
@@ -22,7 +23,7 @@ class HelmProductionTest extends OnKubernetes {
     @BeforeAll
     void install(@TempDir Path folder) throws Exception {
         release.install("-f '" + release.chart + "/values-production.yaml' --set rack.lookup.enabled=true "
-                + release.withTls(folder));
+                + release.withTls(folder) + " " + (kubernetes.isDisposable() ? Release.ARCHIVE : ""));
         load = Load.start(release);
     }
 
@@ -36,12 +37,24 @@ class HelmProductionTest extends OnKubernetes {
         release.sh("helm test weirlog");
     }
 
-    /// A values file can provide neither three zones nor a bucket.
+    /// The one machine stands for three: it has another zone whenever a broker starts and looks its rack up.
     @Test
-    void theyPassTheChecklistExceptForZonesAndBackups() throws Exception {
-        var checks = release.refused("kubectl exec weirlog-0 -- weirlog cluster health --production");
-        assertContains(checks, "pass     min.insync.replicas", "fail     backup");
-        assertTrue(checks.lines().noneMatch(line -> line.matches("fail ++(?!racks|backup).*")), checks);
+    void withThreeZonesAndAnArchiveTheyPassTheChecklist() throws Exception {
+        assumeTrue(kubernetes.isDisposable(), "it would label the machines of a cluster that is not its own");
+        var checklist = "kubectl exec weirlog-0 -- weirlog cluster health --production";
+        assertContains(release.refused(checklist), "fail     racks", "fail     backup");
+
+        release.weirlog("topic alter load-grpc -c remote.storage.enable=true");
+        release.weirlog("topic alter load-kafka -c remote.storage.enable=true");
+        var label = "kubectl label nodes --all --overwrite topology.kubernetes.io/zone=zone-";
+        try {
+            for (var pod = 1; pod < 3; pod++) {
+                release.apply(label + pod + "; kubectl delete pod weirlog-" + pod);
+            }
+        } finally {
+            release.sh(label + "a");
+        }
+        release.await(checklist);
     }
 
     @Test
@@ -70,7 +83,12 @@ class HelmProductionTest extends OnKubernetes {
         var token = "0123456789abcdef".repeat(4);
         release.replaceToken(token);
         release.upgrade("--set tests.records=500");
-        release.apply("helm rollback weirlog");
+        assertRefused("helm rollback weirlog", "replaced token");
+        assertEquals(token, release.token());
+
+        release.sh("kubectl delete secret -l owner=helm,name=weirlog,status=pending-rollback");
+        release.clearHistory();
+        release.apply("helm rollback weirlog --no-hooks");
         assertEquals(token, release.token());
         release.weirlog("topic list");
         assertContains(

@@ -41,9 +41,10 @@ class HelmReleasedTest extends OnKubernetes {
         var token = "0123456789abcdef".repeat(4);
         release.sh(release.upgradeCommand("--set updateStrategy.partition=3"));
         release.replaceToken(token);
-        release.sh(release.upgradeCommand("--history-max 1"));
+        release.clearHistory();
         assertRefused("helm rollback weirlog 1", "no 1 version");
-        assertRefused("helm rollback weirlog", "replaced token");
+        assertEquals("2", release.sh("kubectl get secrets -l owner=helm -o name | wc -l"));
+        release.sh("helm rollback weirlog");
         assertEquals(token, release.token());
     }
 }

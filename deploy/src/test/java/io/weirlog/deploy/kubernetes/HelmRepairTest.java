@@ -18,24 +18,11 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Needs(Tool.KUBERNETES)
 class HelmRepairTest extends OnKubernetes {
-    /// The brokers share one volume as their archive, so they must run on one machine.
-    private static final String VALUES = """
-        drain: {waitSeconds: 5, timeoutSeconds: 5}
-        archive: {url: /archive}
-        extraVolumes: [{name: archive, persistentVolumeClaim: {claimName: archive}}]
-        extraVolumeMounts: [{name: archive, mountPath: /archive}]
-        extraDeploy:
-          - apiVersion: v1
-            kind: PersistentVolumeClaim
-            metadata: {name: archive}
-            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-        """;
-
     private Load load;
 
     @BeforeAll
     void install() throws Exception {
-        release.install("-f - <<END\n" + VALUES + "END");
+        release.install("--set drain.waitSeconds=5,drain.timeoutSeconds=5 " + Release.ARCHIVE);
         load = Load.start(release);
     }
 

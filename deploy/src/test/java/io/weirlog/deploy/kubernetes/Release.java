@@ -15,8 +15,22 @@ final class Release {
     static final String CHART = "deploy/helm/weirlog";
     static final String NODES = "-l 'app.kubernetes.io/component in (broker,controller)'";
 
+    /// The brokers share one volume as their archive, so they must run on one machine. This option must be the last.
+    static final String ARCHIVE = """
+        -f - <<END
+        archive: {url: /archive}
+        extraVolumes: [{name: archive, persistentVolumeClaim: {claimName: archive}}]
+        extraVolumeMounts: [{name: archive, mountPath: /archive}]
+        extraDeploy:
+          - apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: archive}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        END
+        """;
+
     /// With these values all pods fit on one small and busy machine. The memory limits stay the chart's own.
-    private static final String SMALL = "--set kafka.enabled=true,antiAffinity=soft"
+    static final String SMALL = "--set kafka.enabled=true,antiAffinity=soft"
             + " --set resources.requests.cpu=50m,resources.requests.memory=256Mi,controllers.resources.requests.cpu=50m"
             + " --set javaOpts=-XX:TieredStopAtLevel=1"
             + " --set 'config.controller\\.election\\.timeout\\.ms=2000,config.broker\\.session\\.timeout\\.ms=9000'";
@@ -133,6 +147,11 @@ final class Release {
         for (var pod = 0; pod < 3; pod++) {
             await("kubectl exec weirlog-" + pod + " -- cat /etc/weirlog-auth/token | grep -F " + token);
         }
+    }
+
+    /// Removes the revisions that contain a replaced token, as the manual does.
+    void clearHistory() throws InterruptedException {
+        sh(upgradeCommand("--history-max 1\n").repeat(2));
     }
 
     String describe() throws InterruptedException {
