@@ -79,7 +79,8 @@ function unexplained({ code, details }: StatusObject, address: string): WeirlogE
   if (details.includes('HTTP status code 413')) {
     return failure('RECORD_TOO_LARGE', `a proxy at ${address} refused the request (HTTP 413): send less, or raise its limit`);
   }
-  if (code === status.UNAUTHENTICATED || code === status.PERMISSION_DENIED) {
+  // A broker that requires TLS also causes PERMISSION_DENIED, by resetting the stream.
+  if (code === status.UNAUTHENTICATED || (code === status.PERMISSION_DENIED && !details.includes('not secure enough'))) {
     const reason = code === status.UNAUTHENTICATED ? 'NOT_LOGGED_IN' : 'NOT_ALLOWED';
     // A proxy also answers so while its own source of logins is down.
     return failure(reason, `a proxy at ${address} refused the request (${details}): check its rules`, { retryAfterMs: 0 });
