@@ -20,19 +20,21 @@ public final class WeirlogMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge(registry, "buffered.bytes", "Memory of unacknowledged records", ClientMetrics::bufferedBytes);
-        gauge(registry, "lag", "Offsets that consumers have yet to read", ClientMetrics::lag);
+        gauge("buffered", "Memory of unacknowledged records", ClientMetrics::bufferedBytes)
+                .baseUnit("bytes")
+                .register(registry);
+        gauge("lag", "Offsets that consumers have yet to read", ClientMetrics::lag)
+                .register(registry);
         counter(registry, "records.sent", "Acknowledged records", ClientMetrics::recordsSent);
         counter(registry, "records.received", "Records and jobs that were read", ClientMetrics::recordsReceived);
         counter(registry, "retries", "Repeated calls, batches and streams", ClientMetrics::retries);
         counter(registry, "failures", "Failed records, calls and polls", ClientMetrics::failures);
     }
 
-    private void gauge(MeterRegistry registry, String name, String about, ToLongFunction<ClientMetrics> value) {
-        Gauge.builder(PREFIX + name, client, one -> (double) value.applyAsLong(one.metrics()))
+    private Gauge.Builder<WeirlogClient> gauge(String name, String about, ToLongFunction<ClientMetrics> value) {
+        return Gauge.builder(PREFIX + name, client, one -> (double) value.applyAsLong(one.metrics()))
                 .description(about)
-                .tag(TAG, client.clientId())
-                .register(registry);
+                .tag(TAG, client.clientId());
     }
 
     private void counter(MeterRegistry registry, String name, String about, ToLongFunction<ClientMetrics> value) {

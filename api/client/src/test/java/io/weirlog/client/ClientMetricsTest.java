@@ -28,7 +28,7 @@ class ClientMetricsTest {
             new WeirlogMeters(client).bindTo(registry);
             var first = producer.send(ProducerRecord.of("t", new byte[1000]));
             Await.until("the append is held", () -> broker.heldCount() == 1);
-            assertTrue(registry.get("weirlog.client.buffered.bytes").gauge().value() >= 1000);
+            assertTrue(registry.get("weirlog.client.buffered").gauge().value() >= 1000);
             broker.release();
             first.join();
             IntStream.range(0, 4).forEach(i -> producer.send("t", "v").join());

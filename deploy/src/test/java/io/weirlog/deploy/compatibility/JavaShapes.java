@@ -63,6 +63,8 @@ final class JavaShapes {
                     .filter(name -> name.endsWith(".class") && !name.startsWith("io/weirlog/v1/"))
                     .map(name -> name.replace(".class", "").replace('/', '.'))
                     .filter(name -> name.matches(FOR_PROGRAMS))
+                    // This private class implements an interface of a library that is not shipped.
+                    .filter(name -> !name.endsWith(".OpenTelemetryTracing$Headers"))
                     .toList();
         }
     }
