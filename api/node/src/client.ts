@@ -193,16 +193,19 @@ export class Client {
   async #close(): Promise<void> {
     const overdue = once(this.#overdue.signal, 'abort');
     const closeAll = (parts: Iterable<{ close(): Promise<void> }>) =>
-      Promise.race([overdue, Promise.allSettled([...parts].map((part) => part.close()))]);
+      Promise.race([overdue.then(() => []), Promise.allSettled([...parts].map((part) => part.close()))]);
     // Lingering records leave at once, but the producers stay open for the running jobs.
     for (const producer of this.#producers) void producer.flush();
-    await closeAll(this.#readers);
+    const results = await closeAll(this.#readers);
     await closeAll(this.#producers);
     for (const reader of this.#readers) {
       if (reader instanceof Worker) reader.abandon();
     }
     await Promise.all([...this.#producers].map((producer) => producer.close({ timeoutMs: 0 })));
     this.#cluster.close();
+    for (const result of results) {
+      if (result.status === 'rejected') throw result.reason;
+    }
   }
 
   #checkOpen(): void {

@@ -19,7 +19,7 @@ export interface ProducerOptions {
   compression?: 'none' | 'gzip';
   /** How long a batch waits for more records. Default: 0, which is one turn of the event loop. */
   lingerMs?: number;
-  /** The size of a full batch before compression. Default: 512 KiB. */
+  /** The size of a full batch before compression. Default: 1 MB, which the defaults of topics and nginx allow. */
   batchBytes?: number;
   /** The memory for unacknowledged records. Default: 32 MiB. */
   bufferBytes?: number;
@@ -68,7 +68,7 @@ export class Producer {
   /** @internal */
   constructor(cluster: Cluster, options: ProducerOptions, onClose: () => void) {
     const {
-      compression = 'none', lingerMs = 0, batchBytes = 512 << 10, bufferBytes = 32 << 20, deliveryTimeoutMs = 120_000,
+      compression = 'none', lingerMs = 0, batchBytes = 1_000_000, bufferBytes = 32 << 20, deliveryTimeoutMs = 120_000,
       ...rest
     } = options;
     noOthers(rest);

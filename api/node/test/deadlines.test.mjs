@@ -83,9 +83,15 @@ brokerTest('close writes lingering records and keeps its timeout while a handler
 });
 
 test('a missing topic delays no other', prompt, async (t) => {
-  const producer = connect(t, (await FakeBroker.start(t)).address).producer();
+  const broker = await FakeBroker.start(t);
+  const { DescribeCluster } = broker.methods;
+  // The lookup stays undecided until the other topic has its record.
+  broker.methods.DescribeCluster = (request, stream) => (request.topics.includes('missing') && broker.records === 0
+    ? refuse(stream, { code: 14, reason: 'OVERLOADED' })
+    : DescribeCluster(request));
+  const producer = connect(t, broker.address).producer();
   const missing = numbers(15).map((value) => assert.rejects(producer.send('missing', { value }), { reason: 'UNKNOWN_TOPIC' }));
-  assert.equal((await Promise.race([...missing, producer.send('t', { value: 'v' })]))?.topic, 't');
+  await producer.send('t', { value: 'v' });
   await Promise.all(missing);
 });
 
@@ -97,13 +103,13 @@ test('deliveryTimeoutMs bounds the lookup of a topic', prompt, async (t) => {
 test('a record does not fail at the deadline of another partition', prompt, async (t) => {
   const broker = await FakeBroker.start(t);
   const { InitProducer } = broker.methods;
-  const producer = connect(t, broker.address).producer({ deliveryTimeoutMs: 4000 });
+  const producer = connect(t, broker.address).producer({ deliveryTimeoutMs: 8000 });
   let refusals = 0;
   let later;
   broker.methods.InitProducer = (_, stream) => {
     if (++refusals === 2) later = producer.send('t', { value: 'v', partition: 1 });
     if (refusals > 2) return InitProducer();
-    refuse(stream, { code: 14, reason: 'OVERLOADED', retry_delay_ms: 2000 });
+    refuse(stream, { code: 14, reason: 'OVERLOADED', retry_delay_ms: 4000 });
   };
   await assert.rejects(producer.send('t', { value: 'v', partition: 0 }), { reason: 'OVERLOADED' });
   assert.equal((await later).partition, 1);

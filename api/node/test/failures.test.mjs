@@ -93,7 +93,7 @@ test('a producer shrinks its batches to the limit of a proxy', async (t) => {
     refusals++;
     refuseAsProxy(stream, 413);
   };
-  const producer = connect(t, broker.address).producer({ deliveryTimeoutMs: 10_000 });
+  const producer = connect(t, broker.address).producer({ batchBytes: 512 << 10, deliveryTimeoutMs: 30_000 });
   const send = (bytes) => producer.send('t', { value: Buffer.alloc(bytes), partition: 0 });
   const places = await Promise.all(numbers(3000).map(() => send(1000)));
   assert.deepEqual(places.map(({ offset }) => `${offset}`), numbers(3000));

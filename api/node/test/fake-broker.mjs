@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import http2 from 'node:http2';
 import protobuf from 'protobufjs';
 import { descriptor } from '../dist/contract.js';
+import { fromMillis } from '../dist/wire.js';
 
 const root = protobuf.Root.fromJSON(JSON.parse(descriptor)).resolveAll();
 const GRPC = { ':status': 200, 'content-type': 'application/grpc' };
@@ -24,7 +25,7 @@ const detail = (typeUrl, message) => ({ typeUrl, value: encode(root.lookupType(t
 export function refuse(stream, { code, message = 'refused', reason, metadata, retry_delay_ms: delayMs }) {
   const details = [
     ...(reason ? [detail('google.rpc.ErrorInfo', { reason, metadata })] : []),
-    ...(delayMs ? [detail('google.rpc.RetryInfo', { retryDelay: { nanos: delayMs * 1e6 } })] : []),
+    ...(delayMs ? [detail('google.rpc.RetryInfo', { retryDelay: fromMillis(delayMs) })] : []),
   ];
   const bytes = encode(root.lookupType('google.rpc.Status'), { details }).toString('base64');
   stream.respond({ ...GRPC, 'grpc-status': code, 'grpc-message': message, 'grpc-status-details-bin': bytes }, { endStream: true });
