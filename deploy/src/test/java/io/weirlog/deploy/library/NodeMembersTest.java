@@ -80,7 +80,7 @@ class NodeMembersTest {
                 .mapToLong(NodeMembersTest::progress)
                 .max()
                 .orElse(0);
-        members.line(line -> progress(line) >= before + RECORDS_BETWEEN, 120);
+        System.out.println(members.line(line -> progress(line) >= before + RECORDS_BETWEEN, 120));
     }
 
     private static long progress(String line) {
