@@ -64,11 +64,12 @@ class LoopTest(ModelTest):
                 plain(islice(records, 1))
             plain(records)
 
+        handle: Callable[[weirlog.Record], object] = self.handle
         loops: dict[str, Callable[[weirlog.Consumer], object]] = {
             "for": plain,
             "enumerate": counting,
             "islice": sliced,
-            "comprehension": lambda records: [plain([record]) for record in records],
+            "comprehension": lambda records: [handle(record) for record in records],
             "generator": lambda records: plain(record for record in records),
         }
         for name, loop in loops.items():

@@ -53,6 +53,7 @@ class PythonMembersTest {
                 }
                 default -> throw new IllegalArgumentException(words[2]);
             }
+            System.out.println(String.join(" ", words) + " is done");
             program.send("done");
         }
     }
