@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 import threading
 import unittest
+from collections import UserString
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest.mock import Mock, patch
@@ -74,6 +75,12 @@ class TokenTest(FakeBrokerTest):
             token.side_effect = [OSError(), SystemExit(), None, "", "good"]
             producer.send("t", "b")
         self.assertEqual(["a", "b"], self.broker.values)
+
+    def test_a_token_may_be_a_wrapper_of_text(self) -> None:
+        self.broker.token = "good"
+        for token in (UserString("good"), lambda: UserString("good")):
+            self.client(token=token).append("t", 0, ["a"])
+        self.assertEqual(["a", "a"], self.broker.values)
 
     def test_a_refused_token_is_final(self) -> None:
         self.broker.token = "good"
@@ -191,6 +198,7 @@ class ProxyTest(FakeBrokerTest):
         self.socket.listen()
         self.socket.settimeout(DEADLINE)
         client = self.client(proxy=f"http://{self.proxy}")
+        self.enterContext(patch("weirlog._producer._ANSWER_SECONDS", 0))
         client.producer(max_block=0).send("t", "a")
         with self.socket.accept()[0] as asked:
             self.assertIn(f"CONNECT {self.broker.address}", asked.recv(1000).decode())

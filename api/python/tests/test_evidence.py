@@ -109,6 +109,12 @@ class LoopTest(ModelTest):
         for first in consumer:
             self.assertEqual([7, 8, 9], offsets([first, *islice(consumer, 2)]))
 
+    def test_an_iterator_has_the_methods_of_its_consumer(self) -> None:
+        records = iter(self.member())
+        next(records)
+        records.commit()
+        self.assertEqual(1, self.log.committed.next_offset)
+
     def test_two_iterators_take_turns(self) -> None:
         consumer = self.member()
         self.assertEqual([[0, 1], [2, 3]], list(map(offsets, islice(zip(consumer, consumer, strict=True), 2))))
@@ -218,6 +224,16 @@ class EndTest(ModelTest):
         consumer = self.member()
         self.shorten_timeout()
         self.assertRaisesRegex(weirlog.UnavailableError, "waits for its partitions", list, consumer)
+
+    def test_a_loop_after_a_failed_one_does_not_wait_for_an_end_that_was_cut_off(self) -> None:
+        consumer = self.client.consumer(TOPIC, until_end=True)
+        consumer.pause()
+        until(lambda: consumer.poll(0) or consumer._core.reading.cursors[TOPIC, 0].goal)
+        with patch.object(self.client._session.cluster, "timeout", 0):
+            self.assertRaises(weirlog.UnavailableError, list, consumer)
+        del self.log.epochs[5:]
+        consumer.resume()
+        self.assertEqual(list(range(5)), offsets(consumer))
 
     def test_a_paused_partition_is_not_at_its_end(self) -> None:
         consumer = self.client.consumer(TOPIC, until_end=True)

@@ -4,6 +4,7 @@ import importlib.util
 import signal
 import subprocess
 import sys
+import threading
 import unittest
 
 from fake_broker import FakeBrokerTest
@@ -35,6 +36,14 @@ WRITERS = {
         async def main():
             async with weirlog.aio.Client(ADDRESS) as client, client.producer() as producer:
                 await (await producer.send("t", "a"))
+        asyncio.run(main())
+    """,
+    "background task": """
+        async def write():
+            async with weirlog.aio.Client(ADDRESS) as client:
+                await (await client.producer().send("t", "a"))
+        async def main():
+            await asyncio.wait([asyncio.create_task(write())])
         asyncio.run(main())
     """,
     "caught in an async close": """
@@ -99,6 +108,26 @@ class InterruptionTest(FakeBrokerTest):
             asyncio.run(main())
         """)
         self.assertEqual(7, program.wait(DEADLINE))
+
+    def test_an_exit_without_ctrl_c_stores_the_records_after_a_cancelled_close(self) -> None:
+        # Neither record is answered before the exit has sent the first one.
+        both = threading.Barrier(2)
+        self.broker.before["Append"] = lambda _: both.wait(DEADLINE)
+        program = self.program("""
+            import asyncio, sys, weirlog
+            weirlog._closing.GRACE_SECONDS = 0
+            async def main():
+                client = weirlog.aio.Client(ADDRESS)
+                await client.producer(linger=60).send("t", "a")
+                await (stuck := client.producer(linger=60)).send("t", "b")
+                closing = asyncio.create_task(stuck.close())
+                await asyncio.sleep(0)
+                closing.cancel()
+            asyncio.run(main())
+            sys.exit(7)
+        """)
+        self.assertNotIn("closes with", program.communicate(timeout=DEADLINE)[1])
+        self.assertEqual((7, ["a", "b"]), (program.returncode, sorted(self.broker.values)))
 
     def test_an_interrupted_writer_stores_its_records_at_a_sound_broker(self) -> None:
         with self.assertRaises(KeyboardInterrupt), self.client().producer(linger=60) as producer:

@@ -56,6 +56,16 @@ class ReadingTest(unittest.TestCase):
         self.assertEqual(["pause", "credit", "commit", "revoked"], self.kinds())
         self.assertEqual(2, self.sent[2].commit.positions[0].next_offset)
 
+    def test_a_position_in_a_truncated_log_is_not_at_the_goal(self) -> None:
+        self.take()
+        self.problem(0, "TRUNCATED", end_offset="1")
+        cursor = self.reading.visible[0]
+        cursor.goal = 2
+        self.receive([1], 2, cursor.seek_id)
+        self.assertFalse(self.reading.at_goals)
+        self.assertEqual([1], self.take())
+        self.assertTrue(self.reading.at_goals)
+
     def test_a_draining_broker_gets_the_commit_of_the_records_in_hand(self) -> None:
         self.reading.on_draining()
         self.assertEqual(["pause", "credit"], self.kinds())

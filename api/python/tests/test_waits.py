@@ -30,6 +30,13 @@ class SendTest(FakeBrokerTest):
             self.assertEqual((list(map(str, range(100))), list(range(50))), (self.broker.values, offsets))
             self.assertEqual(0, client.metrics().buffered_bytes)
 
+    def test_send_raises_the_refusal_of_a_sound_broker_whatever_max_block_is(self) -> None:
+        self.enterContext(patch("weirlog._producer._ANSWER_SECONDS", DEADLINE))
+        self.enterContext(patch("weirlog._cluster._PROPAGATION_SECONDS", 0.05))
+        producer = self.client().producer(max_block=0)
+        self.assertRaisesRegex(weirlog.NotFoundError, "UNKNOWN_TOPIC", producer.send, "missing", "a")
+        self.assertRaisesRegex(weirlog.NotFoundError, "UNKNOWN_PARTITION", producer.send, "t", "a", partition=1)
+
     def test_a_parked_record_without_a_place_fails_alone(self) -> None:
         self.broker.stop()
         client = self.client()
@@ -58,6 +65,7 @@ class SendTest(FakeBrokerTest):
         in_flight = producer.send("t", "a")
         until(lambda: "Append" in self.broker.calls)
         self.broker.hold("DescribeCluster")
+        self.enterContext(patch("weirlog._producer._ANSWER_SECONDS", 0.01))
         unsent = [producer.send("t", "b"), producer.send("u", "c")]
         with self.assertLogs("weirlog") as logs:
             self.assertRaises(weirlog.OutcomeUnknownError, client.close, 0.05)
@@ -113,3 +121,11 @@ class AioSendTest(FakeBrokerTest, unittest.IsolatedAsyncioTestCase):
                     await sent
             self.broker.start()
         self.assertEqual(["a"], self.broker.values)
+
+    async def test_a_cancelled_task_that_closes_its_client_stores_its_records(self) -> None:
+        with patch("weirlog._closing.GRACE_SECONDS", 0), self.assertRaises(TimeoutError):
+            async with asyncio.timeout(None) as timeout, weirlog.aio.Client(self.broker.address) as client:
+                sent = await client.producer(linger=60).send("t", "a")
+                timeout.reschedule(0)
+                await sent
+        self.assertEqual(0, sent.result(0).offset)

@@ -3,8 +3,7 @@
 import asyncio
 import contextlib
 import inspect
-from collections.abc import AsyncIterator
-from typing import Self
+from typing import Self, cast
 
 from ._base_consumer import BaseConsumer, BaseIterator
 from ._closing import close_async
@@ -27,10 +26,10 @@ class Consumer(BaseConsumer):
     _opened = False
     _taken = 0
 
-    def __aiter__(self) -> AsyncIterator[Record]:
+    def __aiter__(self) -> Self:
         """With automatic commits, a new loop begins with the record at which the last one was left."""
         self._core.check_usable()
-        return _Iterator(self, Loop(self._loops, inspect.currentframe())) if self._follows_loops else self
+        return cast(Self, _Iterator(self, Loop(self._loops, inspect.currentframe()))) if self._follows_loops else self
 
     async def __anext__(self) -> Record:
         self._loops.current = None
@@ -107,11 +106,7 @@ class Consumer(BaseConsumer):
                 await result
 
 
-class _Iterator(BaseIterator):
-    def __init__(self, consumer: Consumer, loop: Loop) -> None:
-        super().__init__(loop)
-        self._consumer = consumer
-
+class _Iterator(BaseIterator[Consumer]):
     def __aiter__(self) -> Self:
         return self
 

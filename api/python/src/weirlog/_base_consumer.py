@@ -5,7 +5,7 @@ import inspect
 import weakref
 from collections.abc import Iterator, Sequence
 from time import monotonic
-from typing import Literal, TypedDict
+from typing import Generic, Literal, TypedDict, TypeVar
 
 from ._consumer import ConsumerCore
 from ._cursor import Assignment
@@ -89,11 +89,21 @@ class BaseConsumer:
         self._core.complete(change)
 
 
-class BaseIterator:
+C = TypeVar("C", bound=BaseConsumer)
+
+
+class BaseIterator(Generic[C]):
     """The iterator of one loop. Only the program refers to it, so it is released when that loop ends."""
 
-    def __init__(self, loop: Loop) -> None:
+    def __init__(self, consumer: C, loop: Loop) -> None:
+        self._consumer = consumer
         self._loop, loop.iterator = loop, weakref.ref(self)
+
+    def __getattr__(self, name: str) -> object:
+        """Offers the consumer's methods, because any other consumer is its own iterator."""
+        if name.startswith("_"):
+            raise AttributeError(name)
+        return getattr(self._consumer, name)
 
     def __del__(self) -> None:
         if hasattr(self, "_loop"):  # A signal may have interrupted the constructor.

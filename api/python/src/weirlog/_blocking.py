@@ -46,7 +46,7 @@ class Producer:
         partition: int | None = None,
         timestamp: datetime | None = None,
     ) -> Delivery:
-        """Buffers a record. Waits at most `max_block`: to look up a new topic, and while the buffer is full."""
+        """Buffers a record. Waits only to look up a new topic, and while the buffer is full: see `max_block`."""
         if key is not None:
             key = to_bytes(key)
         if self._tracing:

@@ -2,8 +2,7 @@
 
 import contextlib
 import inspect
-from collections.abc import Iterator
-from typing import Self
+from typing import Self, cast
 
 from ._base_consumer import BaseConsumer, BaseIterator
 from ._closing import close_blocking
@@ -20,10 +19,10 @@ class Consumer(BaseConsumer):
     Only one thread may read, but any thread may close the consumer.
     """
 
-    def __iter__(self) -> Iterator[Record]:
+    def __iter__(self) -> Self:
         """With automatic commits, a new loop begins with the record at which the last one was left."""
         self._core.check_usable()
-        return _Iterator(self, Loop(self._loops, inspect.currentframe())) if self._follows_loops else self
+        return cast(Self, _Iterator(self, Loop(self._loops, inspect.currentframe()))) if self._follows_loops else self
 
     def __next__(self) -> Record:
         self._loops.current = None
@@ -81,11 +80,7 @@ class Consumer(BaseConsumer):
                 raise TypeError("an async listener needs weirlog.aio.Client")
 
 
-class _Iterator(BaseIterator):
-    def __init__(self, consumer: Consumer, loop: Loop) -> None:
-        super().__init__(loop)
-        self._consumer = consumer
-
+class _Iterator(BaseIterator[Consumer]):
     def __iter__(self) -> Self:
         return self
 

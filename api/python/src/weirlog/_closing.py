@@ -11,6 +11,7 @@ Closes may overlap. The one with the shortest limit ends the others.
 
 import asyncio
 import contextlib
+import signal
 import sys
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -26,7 +27,6 @@ if TYPE_CHECKING:
     from ._session import Session
 
 GRACE_SECONDS = 3.0
-# asyncio.run turns Ctrl-C into a cancellation.
 _INTERRUPTIONS = (KeyboardInterrupt, asyncio.CancelledError)
 
 
@@ -47,10 +47,24 @@ _AT_ONCE = CloseLimit(-inf)
 Close = Callable[[CloseLimit], Work[None]]
 
 
+def _follows_ctrl_c() -> bool:
+    """A close in `__exit__`, `except` or `finally` sees the exception that led there.
+
+    asyncio.run turns Ctrl-C into a cancellation of the main task, and only its runner knows that cause. It cancels the
+    other tasks while it handles the KeyboardInterrupt. Any other cancellation must not cost records.
+    """
+    raised = sys.exception()
+    handler = getattr(signal.getsignal(signal.SIGINT), "func", None)
+    while isinstance(raised, asyncio.CancelledError):
+        if getattr(getattr(handler, "__self__", None), "_interrupt_count", 0):
+            return True
+        raised = raised.__context__
+    return isinstance(raised, KeyboardInterrupt)
+
+
 def _limit(timeout: float | None) -> CloseLimit:
     if timeout is None:
-        # A close in `__exit__`, `except` or `finally` sees the exception that led there.
-        return INTERRUPTED if isinstance(sys.exception(), _INTERRUPTIONS) else NO_LIMIT
+        return INTERRUPTED if _follows_ctrl_c() else NO_LIMIT
     if not timeout >= 0:
         raise ValueError(f"timeout must not be negative, not {timeout}")
     return CloseLimit(monotonic() + timeout)
@@ -84,7 +98,7 @@ async def close_async(session: "Session", close: Close, timeout: float | None = 
     With `detach`, so does one that follows a cancellation and outlasts the grace period: the program may live on.
     """
     limit = _limit(timeout)
-    detach &= limit.interrupted
+    detach &= timeout is None and isinstance(sys.exception(), _INTERRUPTIONS)
     future: Future[None] = session.begin_close(close(NO_LIMIT if detach else limit))
     waiting = asyncio.wrap_future(future)
     waiting.add_done_callback(asyncio.Future.exception)  # The failures of a close without a waiter are logged already.
@@ -92,6 +106,7 @@ async def close_async(session: "Session", close: Close, timeout: float | None = 
         with waking_for_signals():
             await asyncio.wait([waiting], timeout=GRACE_SECONDS if detach else None)
     finally:
-        session.note_abandoned(future)
+        if _follows_ctrl_c():
+            session.note_abandoned(future)
     if future.done():
         future.result()

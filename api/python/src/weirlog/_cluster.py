@@ -119,6 +119,10 @@ class Cluster:
         """Returns whether the client knows the address, may use it, and has not seen it fail lately."""
         return address in self._addresses and monotonic() - self._failed_at.get(address, -inf) >= _AVOID_SECONDS
 
+    @property
+    def reachable(self) -> bool:
+        return any(map(self.usable, self._addresses))
+
     def avoid(self, address: str) -> None:
         self._failed_at[address] = monotonic()
         if connection := self._connections.get(address):

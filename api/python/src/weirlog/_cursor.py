@@ -87,9 +87,10 @@ class Cursor:
 
     @property
     def at_goal(self) -> bool:
-        return self.halted or bool(
-            self.validated and self.given and self.goal is not None and self.given[0] >= self.goal
-        )
+        if self.halted or not (self.validated and self.given and self.received and self.goal is not None):
+            return self.halted
+        # After a truncation, `given` belongs to the former log until the program has emptied the buffer.
+        return self.goal <= self.given[0] <= self.received[0]
 
     @property
     def has_uncommitted_records(self) -> bool:

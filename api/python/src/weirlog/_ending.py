@@ -59,9 +59,10 @@ class Ending:
             self._reset()
             return True
         if monotonic() - max(since, self._streams.progress_at) >= self._cluster.timeout:
-            self._awaited_since = self._streams.outage = None
+            obstacle, self._streams.outage = self._obstacle(), None
+            self._reset()  # A truncation may have removed the end.
             self._cluster.counters.failures += 1
-            raise UnavailableError("TIMED_OUT", f"the consumer could not read to the end: {self._obstacle()}")
+            raise UnavailableError("TIMED_OUT", f"the consumer could not read to the end: {obstacle}")
         self._look()
         return False
 

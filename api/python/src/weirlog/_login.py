@@ -50,7 +50,7 @@ class Login:
     def __init__(self, token: str | Callable[[], str] | None, user: str | None, password: str | None) -> None:
         if (user is None) != (password is None) or (token is not None and user is not None):
             raise ValueError("give either `token`, or `user` and `password`")
-        if not (token is None or isinstance(token, str) or callable(token)):
+        if not (token is None or _is_text(token) or callable(token)):
             raise TypeError(f"token must be text or a function, not {type(token).__name__}")
         self._token = TokenFunction(token) if callable(token) else token
         self._user, self._password = user, password
@@ -61,7 +61,7 @@ class Login:
             token = (
                 await self._token.get(timeout) if isinstance(self._token, TokenFunction) else Token(self._token.strip())
             )
-            if not (isinstance(token.text, str) and token.text.isascii() and token.text.isprintable()):
+            if not (_is_text(token.text) and token.text.isascii() and token.text.isprintable()):
                 raise Failure("NOT_LOGGED_IN", "`token` must be one line of ASCII text")
             connection.token = token.text
             return token
@@ -95,6 +95,11 @@ class Login:
     def close(self) -> None:
         if isinstance(self._token, TokenFunction):
             self._token.close()
+
+
+def _is_text(token: object) -> bool:
+    """Also accepts the wrappers of text in which frameworks keep lazy settings."""
+    return hasattr(token, "isprintable")
 
 
 async def _log_in(connection: Connection, scram: Scram, timeout: float) -> str:

@@ -1,6 +1,6 @@
 """Collects records into batches. Callers add them under a lock, and the client's thread sends them.
 
-A record whose topic is not looked up within `max_block` is parked. Later records of that topic are parked behind it.
+A record whose topic is not looked up in time is parked. Later records of that topic are parked behind it.
 """
 
 import asyncio
@@ -27,6 +27,8 @@ from ._session import Session
 _RECORD_OVERHEAD = 200
 # Records that are parked within this time share one deadline.
 _PARKED_SECONDS = 0.1
+# A lookup gets this long despite `max_block` unless all brokers have failed, so that `send` reports a missing topic.
+_ANSWER_SECONDS = 2.0
 _IDLE_TOPIC_SECONDS = 5 * METADATA_MAX_AGE
 
 
@@ -155,12 +157,18 @@ class ProducerCore:
             lane.abort()
 
     async def _await_topic(self, name: str, partition: int | None, started: float) -> bool:
-        timeout = self._session.cluster.timeout
+        cluster = self._session.cluster
+        finding = asyncio.create_task(self._lookups.find(name, started, started + cluster.timeout))
         try:
-            async with asyncio.timeout(started + self._max_block - monotonic() if self._max_block < timeout else None):
-                count = await self._lookups.find(name, started, started + timeout)
-        except TimeoutError:
-            return False
+            left = started + self._max_block - monotonic()
+            await asyncio.wait([finding], timeout=left if self._max_block < cluster.timeout else None)
+            while not finding.done() and cluster.reachable and monotonic() < started + _ANSWER_SECONDS:
+                await asyncio.wait([finding], timeout=0.01)
+            if not finding.done():
+                return False
+        finally:
+            finding.cancel()
+        count = finding.result()
         if partition is not None and not 0 <= partition < count:
             raise NotFoundError("UNKNOWN_PARTITION", f"{name} has the partitions 0 to {count - 1}, not {partition}")
         return True

@@ -84,7 +84,7 @@ class Session:
         return nothing
 
     def note_abandoned(self, closing: Future[None]) -> None:
-        """Notes that nobody waits for a close any longer, so the program's exit does not wait for it either."""
+        """Notes that Ctrl-C has ended the wait for a close, so the program's exit does not wait for it either."""
         self._abandoned.add(closing)
         closing.add_done_callback(self._abandoned.discard)
 
