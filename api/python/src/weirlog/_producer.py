@@ -39,7 +39,7 @@ class ProducerCore:
         *,
         compression: Compression | None = None,
         linger: float = 0.002,
-        batch_bytes: int = 512 << 10,
+        batch_bytes: int = 1_000_000,
         buffer_bytes: int = 32 << 20,
         max_block: float = 30,
         delivery_timeout: float = 120,
