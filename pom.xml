@@ -77,8 +77,8 @@
     <log4j.version>2.25.4</log4j.version>
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-model.version>7.8.0</kubernetes-model.version>
-    <!-- The one that the model of Kubernetes asks for. -->
-    <jackson.version>2.21.4</jackson.version>
+    <!-- The one that Kafka is built with. -->
+    <jackson.version>2.21.7</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
     <!-- The program of docs/spring.md. -->
     <spring-boot.version>4.2.0</spring-boot.version>
