@@ -33,6 +33,7 @@ import java.util.OptionalLong;
 /// @param timestampType `message.timestamp.type`
 /// @param importing `importing`: the log becomes a copy of another one. Batches keep their times, and neither
 ///     retention nor compaction takes anything away
+/// @param uploadsImport whether an importing log is tiered already, so that its local retention applies
 /// @param held whether a recovery of the cluster suspends retention and compaction
 /// @param paused whether the leader refuses appends while a recovery adopts newer archive heads
 /// @param localRetention present if the topic is tiered. It then replaces the other retention, which applies to the
@@ -61,6 +62,7 @@ public record LogConfig(
         Durability durability,
         TimestampType timestampType,
         boolean importing,
+        boolean uploadsImport,
         boolean held,
         boolean paused,
         Optional<LocalRetention> localRetention) {
@@ -86,6 +88,15 @@ public record LogConfig(
     /// Whether neither retention nor compaction may remove a record now.
     public boolean keepsAll() {
         return importing || held;
+    }
+
+    /// Whether the local retention of a tiered log is suspended too.
+    public boolean keepsLocalStart() {
+        return defersUploads() || held;
+    }
+
+    boolean defersUploads() {
+        return importing && !uploadsImport;
     }
 
     public boolean stampsAppendTime() {
@@ -130,6 +141,7 @@ public record LogConfig(
         private Durability durability = TopicDefaults.DURABILITY;
         private TimestampType timestampType = TimestampType.CREATE_TIME;
         private boolean importing;
+        private boolean uploadsImport;
         private boolean held;
         private boolean paused;
         private Optional<LocalRetention> localRetention = Optional.empty();
@@ -246,6 +258,11 @@ public record LogConfig(
             return this;
         }
 
+        public Builder uploadsImport(boolean value) {
+            uploadsImport = value;
+            return this;
+        }
+
         public Builder importing(boolean value) {
             importing = value;
             return this;
@@ -291,6 +308,7 @@ public record LogConfig(
                     durability,
                     timestampType,
                     importing,
+                    uploadsImport,
                     held,
                     paused,
                     localRetention);

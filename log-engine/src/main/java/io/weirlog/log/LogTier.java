@@ -64,10 +64,10 @@ public final class LogTier {
         return end.isBefore(wanted.to()) ? view.segmentIndexOf(end.value()) : expired;
     }
 
-    /// Whether the archive determines the partition's start offset. An import is archived only after it has ended.
+    /// Whether the archive determines the partition's start offset.
     public boolean isEnabled() {
         var config = context.config();
-        return head.isPresent() || (config.localRetention().isPresent() && !config.importing());
+        return head.isPresent() || (config.localRetention().isPresent() && !config.defersUploads());
     }
 
     /// The first offset from which the archive and this log have all records. A replica that expired records just

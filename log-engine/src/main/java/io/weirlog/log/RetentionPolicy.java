@@ -49,7 +49,7 @@ final class RetentionPolicy {
             long trustedNowMillis,
             long endOffsetMax)
             throws IOException {
-        if (!(config.deleting() || isTiered) || config.keepsAll()) {
+        if (isTiered ? config.keepsLocalStart() : (!config.deleting() || config.keepsAll())) {
             return 0;
         }
         var deletable = 0;

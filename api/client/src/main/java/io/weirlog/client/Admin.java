@@ -130,6 +130,15 @@ public final class Admin {
         return FromProto.description(answer.getTopic());
     }
 
+    /// Throws what [#alterTopic] would throw for these configs, and changes nothing.
+    public void validateConfigs(String topic, Map<String, String> set) {
+        var request = AlterTopicRequest.newBuilder()
+                .setName(topic)
+                .putAllSetConfigs(set)
+                .setValidateOnly(true);
+        calls.call(AdminServiceGrpc.getAlterTopicMethod(), request.build(), timeout);
+    }
+
     /// Adds partitions to a topic. Existing records do not move.
     ///
     /// @param partitions the new total, which must exceed the current count

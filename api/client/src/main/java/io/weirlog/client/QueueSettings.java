@@ -19,6 +19,11 @@ public final class QueueSettings {
         return new Builder();
     }
 
+    /// Wraps the contract's message, which also has the settings that only Kafka's share groups use.
+    public static QueueSettings of(io.weirlog.v1.QueueSettings proto) {
+        return new QueueSettings(proto);
+    }
+
     /// Returns whether nothing is set.
     public boolean isEmpty() {
         return proto.equals(proto.getDefaultInstanceForType());

@@ -26,6 +26,11 @@ public final class QueueStatus {
         return QueueProtos.description(queue);
     }
 
+    /// Returns the configs that only Kafka's clients use.
+    public Map<String, String> shareConfigs() {
+        return queue.getSettings().getShareConfigsMap();
+    }
+
     public boolean paused() {
         return queue.getSummary().getPaused();
     }

@@ -21,16 +21,19 @@ public final class ConfigRules {
     static void check(
             MetadataState state, Map<String, String> configs, int replicationFactor, CommandProblems problems) {
         var found = state.has(Feature.LENIENT_CONFIGS)
-                ? lenientProblems(configs)
+                ? lenientProblems(configs, state.featureLevel())
                 : strictProblems(configs, replicationFactor, state.featureLevel());
         found.forEach(problem -> problems.add(RejectReason.INVALID_CONFIG, "%s", problem));
     }
 
-    private static List<String> lenientProblems(Map<String, String> configs) {
+    private static List<String> lenientProblems(Map<String, String> configs, int featureLevel) {
         var problems = new ArrayList<String>();
-        new TreeMap<>(configs)
-                .forEach((name, value) ->
-                        LenientConfigs.problem(ownName(name), value).ifPresent(problems::add));
+        new TreeMap<>(configs).forEach((name, value) -> {
+            var problem = name.equals(TopicConfigs.MIGRATION)
+                    ? TopicConfigs.problem(name, value, featureLevel)
+                    : LenientConfigs.problem(ownName(name), value);
+            problem.ifPresent(problems::add);
+        });
         return problems;
     }
 

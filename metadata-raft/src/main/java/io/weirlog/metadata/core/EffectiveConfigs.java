@@ -22,8 +22,9 @@ public final class EffectiveConfigs {
 
     /// Every config with an effect, and those without one that are set, in the order of the names.
     public List<Entry> entries() {
-        var withoutEffect =
-                LenientConfigs.withoutEffect().values().stream().filter(key -> explicit.containsKey(key.name()));
+        var withoutEffect = Stream.concat(
+                        LenientConfigs.withoutEffect().values().stream(), Stream.of(TopicConfigs.MIGRATION_KEY))
+                .filter(key -> explicit.containsKey(key.name()));
         return Stream.concat(TopicConfigs.keys().values().stream(), withoutEffect)
                 .sorted(Comparator.comparing(TopicConfigKey::name))
                 .map(key -> new Entry(key, text(key), explicit.containsKey(key.name())))

@@ -156,6 +156,21 @@ public sealed interface TopicConfigType {
         }
     }
 
+    /// Printable ASCII text that only clients interpret.
+    record Text(int charsMax) implements TopicConfigType {
+        @Override
+        public Optional<String> problem(String value) {
+            return value.length() <= charsMax && value.chars().allMatch(one -> one >= ' ' && one <= '~')
+                    ? Optional.empty()
+                    : Optional.of("must be " + words() + ", not " + quoted(value));
+        }
+
+        @Override
+        public String words() {
+            return "at most " + charsMax + " printable ASCII characters";
+        }
+    }
+
     private static String quoted(String value) {
         int charsMax = 64;
         return '"' + Printable.text(value.length() <= charsMax ? value : value.substring(0, charsMax) + "…") + '"';

@@ -36,6 +36,7 @@ public final class TopicConfigs {
     public static final String MESSAGE_TIMESTAMP_AFTER_MAX_MS = "message.timestamp.after.max.ms";
     public static final String MESSAGE_TIMESTAMP_BEFORE_MAX_MS = "message.timestamp.before.max.ms";
     public static final String MESSAGE_TIMESTAMP_TYPE = "message.timestamp.type";
+    public static final String MIGRATION = "migration";
     public static final String MIN_CLEANABLE_DIRTY_RATIO = "min.cleanable.dirty.ratio";
     public static final String MIN_COMPACTION_LAG_MS = "min.compaction.lag.ms";
     public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
@@ -108,7 +109,7 @@ public final class TopicConfigs {
                     new Flag(),
                     "false",
                     "Whether records are being copied here from another cluster. Meanwhile nobody else can write,"
-                            + " and nothing is deleted or compacted.",
+                            + " and nothing expires or is compacted.",
                     IMPORTS_SINCE),
             new TopicConfigKey(
                     INDEX_INTERVAL_BYTES,
@@ -225,6 +226,14 @@ public final class TopicConfigs {
                     "false",
                     "Whether a replica that is not in sync may lead when no other can. Records may be lost."));
 
+    /// This config is missing from [#keys], because it has no default and is listed only where it is set.
+    static final TopicConfigKey MIGRATION_KEY = new TopicConfigKey(
+            MIGRATION,
+            new TopicConfigType.Text(1 << 18),
+            "",
+            "What weirlog migrate has proved about the topic.",
+            Feature.MIGRATION_PROOFS.since());
+
     private TopicConfigs() {}
 
     /// All configs by name, in the order of the names.
@@ -264,14 +273,14 @@ public final class TopicConfigs {
 
     static Optional<String> problem(String name, String value, int featureLevel) {
         return unknown(name, featureLevel)
-                .or(() -> Optional.ofNullable(KEYS.get(name))
+                .or(() -> Optional.ofNullable(name.equals(MIGRATION) ? MIGRATION_KEY : KEYS.get(name))
                         .flatMap(key -> key.type().problem(value))
                         .map(problem -> name + ": " + problem));
     }
 
     /// Returns an error message if no config has this name at that feature level, and otherwise empty.
     public static Optional<String> unknown(String name, int featureLevel) {
-        var known = KEYS.values().stream()
+        var known = Stream.concat(KEYS.values().stream(), Stream.of(MIGRATION_KEY))
                 .filter(key -> key.since() <= featureLevel)
                 .map(TopicConfigKey::name)
                 .toList();

@@ -97,7 +97,7 @@ public final class Backfill {
         return log.current().equals(Optional.of(target))
                 && !published.isFailed()
                 && !roles.isLogBusy()
-                && !target.config().keepsAll()
+                && !target.config().keepsLocalStart()
                 && host.assignment().metadata().inSync().contains(services.self())
                 && roles.current()
                         .filter(role -> !(role instanceof FollowerRole follower) || follower.isFollowing())

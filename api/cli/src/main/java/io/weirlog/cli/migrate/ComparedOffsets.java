@@ -28,7 +28,7 @@ final class ComparedOffsets {
     }
 
     static ComparedOffsets read(Groups groups) {
-        return new ComparedOffsets(groups, GroupMigration.committed(groups, GROUP));
+        return new ComparedOffsets(groups, TargetGroups.committed(groups, GROUP));
     }
 
     long of(PartitionRef partition) {

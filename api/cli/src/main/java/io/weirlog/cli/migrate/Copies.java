@@ -1,36 +1,42 @@
 package io.weirlog.cli.migrate;
 
+import static io.weirlog.kafka.migrate.ConfigNames.IMPORTING;
+import static io.weirlog.kafka.migrate.ConfigNames.MIGRATION;
+
+import io.grpc.Status;
 import io.weirlog.client.Admin;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.kafka.migrate.ConfigNames;
 import io.weirlog.kafka.migrate.SourceTopic;
 import io.weirlog.v1.ErrorReason;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// The copies in Weirlog. With `importing=true` they are closed to other writers.
 final class Copies {
-    private static final String IMPORTING = "importing";
-    private static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
     private static final long USUAL_REQUEST_BYTES_MAX = 8 << 20;
 
     private final Admin admin;
     private final ComparedOffsets marks;
     private final MigrationOptions options;
+    private final int featureLevel;
 
     Copies(Admin admin, ComparedOffsets marks, MigrationOptions options) {
         this.admin = admin;
         this.marks = marks;
         this.options = options;
+        this.featureLevel = admin.describeCluster().featureLevel();
     }
 
     /// Looks for the copy of a topic.
@@ -48,8 +54,9 @@ final class Copies {
             return new TopicPlan.Copy.Unknown(
                     "the configs of the copy are hidden: they need the right describe-configs");
         }
+        var proof = Proof.of(copy);
         if (!isImporting(copy)) {
-            return new TopicPlan.Copy.Open(marks.has(new PartitionRef(original.name(), 0)));
+            return new TopicPlan.Copy.Open(proof.isPresent() || marks.has(new PartitionRef(original.name(), 0)));
         }
         var starts = admin.listOffsets(original.name(), StartAt.earliest());
         var ends = admin.listOffsets(original.name(), StartAt.latest());
@@ -57,7 +64,10 @@ final class Copies {
                 .mapToObj(partition -> new TopicPlan.Extent(
                         starts.get(partition).offset().orElse(0),
                         ends.get(partition).offset().orElse(0),
-                        marks.of(new PartitionRef(original.name(), partition))))
+                        marks.of(new PartitionRef(original.name(), partition)),
+                        proof.filter(Proof::compared)
+                                .map(known -> known.end(partition))
+                                .orElse(0L)))
                 .toList());
     }
 
@@ -66,14 +76,14 @@ final class Copies {
                 .anyMatch(config -> config.key().equals(IMPORTING) && Boolean.parseBoolean(config.value()));
     }
 
-    /// Creates the copy if it is missing, and adds any partitions that the original has gained.
+    /// Creates the copy if it is missing, or gives it the partitions and configs that the original has now.
     void prepare(TopicPlan plan, Consumer<String> notes) throws MigrationFailed {
         var original = plan.topic();
         var partitions = partitions(original);
         switch (plan.copy()) {
             case TopicPlan.Copy.Missing() -> admin.createTopic(copyOf(original, notes));
             case TopicPlan.Copy.Begun(var extents) -> {
-                requireSameOriginal(original);
+                alter(original, UnaryOperator.identity(), Set.of(), notes);
                 if (extents.size() < original.partitions()) {
                     admin.createPartitions(original.name(), original.partitions());
                 }
@@ -89,7 +99,10 @@ final class Copies {
         if (plan.copy() instanceof TopicPlan.Copy.Missing) {
             admin.validateTopic(copyOf(plan.topic(), notes));
         } else {
-            requireSameOriginal(plan.topic());
+            var changes = configs(plan.topic(), closedCopy(plan.topic()), notes).changes();
+            if (!changes.isEmpty()) {
+                admin.validateConfigs(plan.name(), changes);
+            }
         }
         for (var range : plan.ranges().entrySet()) {
             PartitionCopy.requireNoShorter(
@@ -101,49 +114,132 @@ final class Copies {
         }
     }
 
-    private void requireSameOriginal(SourceTopic original) throws MigrationFailed {
-        if (partitions(original).stream().anyMatch(partition -> marks.isOfAnother(partition, original.id()))) {
+    /// Returns whether the copy was made from an earlier topic of the same name.
+    boolean isOfAnother(SourceTopic original, TopicDescription copy) {
+        return Proof.of(copy)
+                .map(proof -> !proof.source().equals(original.id()))
+                .orElseGet(() -> partitions(original).stream()
+                        .anyMatch(partition -> marks.isOfAnother(partition, original.id())));
+    }
+
+    private TopicDescription closedCopy(SourceTopic original) throws MigrationFailed {
+        var copy = admin.describeTopic(original.name());
+        if (!isImporting(copy)) {
+            throw new MigrationFailed(
+                    "the copy was opened meanwhile, or its configs are hidden: they need the right describe-configs");
+        }
+        if (isOfAnother(original, copy)) {
             throw new MigrationFailed(
                     "it was deleted and recreated in Kafka after the copy began: delete the copy and start again");
         }
+        int factor = replicationFactor(copy);
+        if (options.replicationFactor().orElse(factor) != factor) {
+            throw new MigrationFailed("the copy has the replication factor " + factor + ", which -r cannot change:"
+                    + " omit -r, or delete the copy and start again");
+        }
+        return copy;
+    }
+
+    static int replicationFactor(TopicDescription copy) {
+        var first = copy.partitions().getFirst();
+        return first.replicas().size() - first.addingReplicas().size();
     }
 
     private NewTopic copyOf(SourceTopic original, Consumer<String> notes) {
-        var configs = new HashMap<>(original.configs());
-        var changes = new TreeMap<>(original.changes());
-        long wanted = original.inSyncReplicasMin();
-        long possible = wanted;
+        long inSyncMax = original.inSyncReplicasMin();
         // Only the cluster knows its default replication factor.
-        while (possible > 1 && isTooMany(original.name(), possible)) {
-            possible--;
+        while (inSyncMax > 1
+                && !accepts(original.name(), Map.of(ConfigNames.MIN_INSYNC_REPLICAS, Long.toString(inSyncMax)))) {
+            inSyncMax--;
         }
-        if (possible < wanted) {
-            configs.put(MIN_INSYNC_REPLICAS, Long.toString(possible));
-            changes.put(
-                    MIN_INSYNC_REPLICAS,
-                    MIN_INSYNC_REPLICAS + " becomes " + possible + ", the replication factor of the copy");
-        }
-        changes.keySet().removeAll(options.configs().keySet());
-        changes.values().forEach(notes);
-        configs.putAll(options.configs());
+        var wanted = new CopyConfigs(original, options.configs(), featureLevel, inSyncMax, staysTiered(original), notes)
+                .ofNewCopy();
+        var configs = withProof(wanted.changes(), wanted.proof());
         configs.put(IMPORTING, "true");
         return new NewTopic(
                 original.name(), OptionalInt.of(original.partitions()), options.replicationFactor(), configs);
     }
 
-    private boolean isTooMany(String topic, long inSyncMin) {
-        try {
-            admin.validateTopic(new NewTopic(
-                    topic,
-                    OptionalInt.of(1),
-                    options.replicationFactor(),
-                    Map.of(MIN_INSYNC_REPLICAS, Long.toString(inSyncMin))));
+    private CopyConfigs.Result configs(SourceTopic original, TopicDescription copy, Consumer<String> notes)
+            throws MigrationFailed {
+        return new CopyConfigs(
+                        original,
+                        options.configs(),
+                        featureLevel,
+                        replicationFactor(copy),
+                        staysTiered(original),
+                        notes)
+                .ofCopy(copy.configs(), Proof.of(copy));
+    }
+
+    /// Returns whether the original is tiered, and the cluster has an archive for its copy.
+    boolean staysTiered(SourceTopic original) {
+        if (original.tiering().isEmpty() || !ConfigNames.exists(ConfigNames.REMOTE_STORAGE_ENABLE, featureLevel)) {
             return false;
+        }
+        // These configs are valid together, so only a missing archive can be the reason for a refusal.
+        var configs = Map.of(
+                ConfigNames.REMOTE_STORAGE_ENABLE,
+                "true",
+                ConfigNames.LOCAL_RETENTION_MS,
+                "-2",
+                ConfigNames.LOCAL_RETENTION_BYTES,
+                "-2");
+        try {
+            return isValid(() ->
+                    admin.validateConfigs(admin.describeTopic(original.name()).name(), configs));
+        } catch (WeirlogException e) {
+            if (e.reason() != ErrorReason.ERROR_REASON_UNKNOWN_TOPIC) {
+                throw e;
+            }
+            return accepts(original.name(), configs);
+        }
+    }
+
+    private boolean accepts(String topic, Map<String, String> configs) {
+        return isValid(() ->
+                admin.validateTopic(new NewTopic(topic, OptionalInt.of(1), options.replicationFactor(), configs)));
+    }
+
+    private static boolean isValid(Runnable validation) {
+        try {
+            validation.run();
+            return true;
         } catch (WeirlogException e) {
             if (e.reason() != ErrorReason.ERROR_REASON_INVALID_CONFIG) {
                 throw e;
             }
-            return true;
+            return false;
+        }
+    }
+
+    /// Returns whether the cluster stores proofs, and uploads tiered topics during their copy.
+    boolean keepsProofs() {
+        return ConfigNames.exists(MIGRATION, featureLevel);
+    }
+
+    private Map<String, String> withProof(Map<String, String> configs, Proof proof) {
+        var all = new HashMap<>(configs);
+        if (keepsProofs()) {
+            all.put(MIGRATION, proof.text());
+        }
+        return all;
+    }
+
+    /// Changes the configs and the proof in one command, so that a killed run leaves them consistent.
+    private void alter(SourceTopic original, UnaryOperator<Proof> progress, Set<String> deleted, Consumer<String> notes)
+            throws MigrationFailed {
+        var wanted = configs(original, closedCopy(original), notes);
+        var changes = withProof(wanted.changes(), progress.apply(wanted.proof()));
+        try {
+            if (!changes.isEmpty() || !deleted.isEmpty()) {
+                admin.alterTopic(original.name(), changes, deleted);
+            }
+        } catch (WeirlogException e) {
+            // A user without ALTER_CONFIGS can still copy. The next run then proves more again.
+            if (e.code() != Status.Code.PERMISSION_DENIED || !wanted.changes().isEmpty() || !deleted.isEmpty()) {
+                throw e;
+            }
         }
     }
 
@@ -153,8 +249,20 @@ final class Copies {
                 .toList();
     }
 
-    /// Opens the topic to writers.
-    void open(String topic) {
-        admin.alterTopic(topic, Map.of(), Set.of(IMPORTING));
+    /// Records that both sides agree before these offsets.
+    void proved(SourceTopic original, List<Long> ends, Consumer<String> notes) throws MigrationFailed {
+        alter(original, proof -> proof.upTo(ends), Set.of(), notes);
+    }
+
+    /// Opens the topic to writers, with the configs of the original.
+    void open(SourceTopic original, List<Long> ends, Set<String> readers, Consumer<String> notes)
+            throws MigrationFailed {
+        alter(
+                original,
+                proof -> proof.upTo(ends)
+                        .finishedAt(Instant.now(), options.compares())
+                        .withReaders(readers),
+                Set.of(IMPORTING),
+                notes);
     }
 }

@@ -7,9 +7,9 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.SourceGroup;
 import io.weirlog.kafka.migrate.SourceRange;
-import io.weirlog.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +19,10 @@ import java.util.function.BiConsumer;
 
 /// Copies the committed offsets of groups, so that they resume in Weirlog where they stopped in Kafka.
 final class GroupMigration {
-    private static final String SKIP = "; --skip-group leaves a group behind";
+    static final String SKIP = "; --skip-group leaves a group behind";
 
     private final Groups groups;
+    private final TargetGroups targets;
     private final MigrationOptions options;
     private final Map<String, SortedMap<Integer, SourceRange>> topics;
     private final BiConsumer<String, String> notes;
@@ -31,6 +32,9 @@ final class GroupMigration {
     /// The offsets that this run has copied, by group.
     private final Map<String, Map<PartitionRef, GroupPosition>> copied = new HashMap<>();
 
+    /// The groups that are moved, by topic.
+    private final Map<String, Set<String>> readers = new HashMap<>();
+
     /// @param topics the ranges of the topics that are moved, by name
     /// @param notes takes a topic and a sentence about it
     GroupMigration(
@@ -39,6 +43,7 @@ final class GroupMigration {
             Map<String, SortedMap<Integer, SourceRange>> topics,
             BiConsumer<String, String> notes) {
         this.groups = target.groups().withAnyId();
+        this.targets = new TargetGroups(target);
         this.options = options;
         this.topics = topics;
         this.notes = notes;
@@ -72,9 +77,9 @@ final class GroupMigration {
         }
         try {
             if (!positions.isEmpty()) {
-                committed(groups, group.name());
+                targets.validate(group, positions.keySet(), topics.keySet(), text -> note(group, text));
             }
-        } catch (WeirlogException e) {
+        } catch (WeirlogException | MigrationFailed e) {
             keepClosed(positions, "group " + group.name() + " reads it, and cannot be moved: " + e.getMessage() + SKIP);
         }
     }
@@ -92,27 +97,31 @@ final class GroupMigration {
         if (positions.isEmpty()) {
             return;
         }
-        var problem = group.active()
-                ? Optional.of("it has members in Kafka, which still commit offsets: stop them, and run --finish again")
-                : copy(group.name(), positions);
+        var problem = copy(group, positions);
         outcomes.add(new MigrationResult.Group(group.name(), problem.isPresent() ? 0 : positions.size(), problem));
         if (problem.isPresent()) {
             keepClosed(positions, "group " + group.name() + " reads it, and was not moved" + SKIP);
+        } else {
+            moved(group, positions);
         }
     }
 
-    private Optional<String> copy(String group, Map<PartitionRef, GroupPosition> positions) {
-        Map<PartitionRef, GroupPosition> pending;
+    private void moved(SourceGroup group, Map<PartitionRef, GroupPosition> positions) {
+        positions
+                .keySet()
+                .forEach(partition -> readers.computeIfAbsent(partition.topic(), _ -> new HashSet<>())
+                        .add(group.name()));
+    }
+
+    private Optional<String> copy(SourceGroup group, Map<PartitionRef, GroupPosition> positions) {
         try {
-            pending = MigratedOffsets.pending(groups, group, positions);
-        } catch (WeirlogException e) {
-            return Optional.of(e.getMessage());
+            var pending = MigratedOffsets.pending(groups, group.name(), positions, targets.positions(group));
+            targets.move(group, pending, text -> note(group, text));
+            copied.put(group.name(), pending);
+            return Optional.empty();
+        } catch (WeirlogException | MigrationFailed e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         }
-        var problem = commit(group, pending);
-        if (problem.isEmpty()) {
-            copied.put(group, pending);
-        }
-        return problem;
     }
 
     /// Notes the copied offsets of topics that stay closed, because the next run looks at their groups again.
@@ -120,7 +129,7 @@ final class GroupMigration {
         outcomes.replaceAll(outcome -> {
             var marks = new HashMap<>(copied.getOrDefault(outcome.name(), Map.of()));
             marks.keySet().removeIf(partition -> !closedTopics.contains(partition.topic()));
-            return commit(MigratedOffsets.groupFor(outcome.name()), marks)
+            return targets.commit(MigratedOffsets.groupFor(outcome.name()), marks)
                     .map(why -> "its migration cannot be recorded, so the next run overwrites its offsets in Weirlog: "
                             + why)
                     .map(problem ->
@@ -129,24 +138,25 @@ final class GroupMigration {
         });
     }
 
-    /// Keeps an excluded group's topics closed, unless an earlier run moved the group. Groups can no longer be moved
-    /// once their topic is open.
+    /// Keeps an excluded group's topics closed, unless an earlier run moved the group.
     private void leaveOut(SourceGroup group) {
         var positions = GroupPositions.of(group, topics, (_, _) -> {});
-        if (!positions.isEmpty() && (group.active() || !isMoved(group.name(), positions))) {
+        if (!positions.isEmpty() && (group.active() || !isMoved(group, positions))) {
             keepClosed(
                     positions,
                     "group " + group.name() + " reads it, and --group excludes it: run --finish again with this group"
                             + SKIP);
+        } else {
+            moved(group, positions);
         }
     }
 
     /// Returns whether the group was moved, or its offsets in Weirlog are at least those in Kafka. A moved group falls
     /// behind if it keeps consuming in Kafka.
-    private boolean isMoved(String group, Map<PartitionRef, GroupPosition> positions) {
+    private boolean isMoved(SourceGroup group, Map<PartitionRef, GroupPosition> positions) {
         try {
-            var moved = committed(groups, group);
-            return MigratedOffsets.pending(groups, group, positions).entrySet().stream()
+            var moved = targets.positions(group);
+            return MigratedOffsets.pending(groups, group.name(), positions, moved).entrySet().stream()
                     .allMatch(position -> Optional.ofNullable(moved.get(position.getKey()))
                             .filter(there ->
                                     there.nextOffset() >= position.getValue().nextOffset())
@@ -156,33 +166,12 @@ final class GroupMigration {
         }
     }
 
-    /// Returns a group's committed offsets in Weirlog, or an empty map for an unknown group.
-    static Map<PartitionRef, GroupPosition> committed(Groups groups, String group) {
-        try {
-            return groups.committed(group);
-        } catch (WeirlogException e) {
-            if (e.reason() == ErrorReason.ERROR_REASON_UNKNOWN_GROUP) {
-                return Map.of();
-            }
-            throw e;
-        }
-    }
-
     private void keepClosed(Map<PartitionRef, GroupPosition> positions, String why) {
         positions.keySet().forEach(partition -> unfinished.putIfAbsent(partition.topic(), why));
     }
 
-    private Optional<String> commit(String group, Map<PartitionRef, GroupPosition> positions) {
-        if (positions.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            return groups.commit(group, positions).entrySet().stream()
-                    .findFirst()
-                    .map(refused -> refused.getKey() + ": " + refused.getValue().getMessage());
-        } catch (WeirlogException e) {
-            return Optional.of(e.getMessage());
-        }
+    Set<String> readers(String topic) {
+        return readers.getOrDefault(topic, Set.of());
     }
 
     List<MigrationResult.Group> outcomes() {

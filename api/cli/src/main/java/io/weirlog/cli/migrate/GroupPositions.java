@@ -6,6 +6,7 @@ import io.weirlog.client.GroupPosition;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.kafka.migrate.SourceGroup;
 import io.weirlog.kafka.migrate.SourceRange;
+import io.weirlog.kafka.share.GroupSettings;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -52,7 +53,9 @@ final class GroupPositions {
             var changed = new EnumMap<Change, List<Integer>>(Change.class);
             new TreeMap<>(commits)
                     .forEach((partition, commit) -> position(
-                                    commit,
+                                    group.isShared() && commit.offset() < 0
+                                            ? unread(group, ranges.get(partition))
+                                            : commit,
                                     ranges.get(partition),
                                     change -> changed.computeIfAbsent(change, _ -> new ArrayList<>())
                                             .add(partition))
@@ -64,6 +67,13 @@ final class GroupPositions {
                             + group.name() + " has committed " + change.words));
         });
         return positions;
+    }
+
+    /// Returns where a share group begins in a partition from which it has never fetched. With a reset by duration it
+    /// begins at the start, which skips nothing.
+    private static SourceGroup.Position unread(SourceGroup group, @Nullable SourceRange range) {
+        boolean atEnd = GroupSettings.beginsAtEnd(group.configs().orElse(Map.of()));
+        return new SourceGroup.Position(range == null ? 0 : atEnd ? range.end() : range.start(), "");
     }
 
     private static Optional<GroupPosition> position(

@@ -67,6 +67,11 @@ public final class MigrateCommand extends ClientCommand {
     private List<Pattern> skippedGroups = List.of();
 
     @Option(
+            names = "--skip-hidden-groups",
+            description = "Open the topics even if Kafka hides groups from this user. Those groups are not moved.")
+    private boolean skipsHiddenGroups;
+
+    @Option(
             names = {"-r", "--replication-factor"},
             paramLabel = "N",
             description = "Replicas of each partition; default 3, or the number of brokers if lower.")
@@ -76,7 +81,7 @@ public final class MigrateCommand extends ClientCommand {
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
             description =
-                    "An additional config for the new topics, such as durability=page-cache;" + " may be repeated.")
+                    "A config for the copies, such as durability=page-cache. Later runs keep it; may be repeated.")
     private Map<String, String> configs = new TreeMap<>();
 
     @Option(
@@ -112,7 +117,7 @@ public final class MigrateCommand extends ClientCommand {
     }
 
     private int moveAccess() throws CommandFailed, IOException {
-        boolean selects = !topics.isEmpty() || !groups.isEmpty() || !skippedGroups.isEmpty();
+        boolean selects = !topics.isEmpty() || !groups.isEmpty() || !skippedGroups.isEmpty() || skipsHiddenGroups;
         if (selects || finish || noCompare || replicationFactor.isPresent() || !configs.isEmpty()) {
             throw usageError("--access moves all ACLs and quotas, and takes no options for topics or groups");
         }
@@ -133,6 +138,7 @@ public final class MigrateCommand extends ClientCommand {
                 name -> matches(topics, name),
                 name -> matches(groups, name),
                 name -> !skippedGroups.isEmpty() && matches(skippedGroups, name),
+                skipsHiddenGroups,
                 replicationFactor.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 Converters.plainConfigs(configs),
                 !noCompare,
@@ -213,7 +219,7 @@ public final class MigrateCommand extends ClientCommand {
 
     private void tellLeftOut(List<TopicPlan> plan) {
         for (var topic : plan) {
-            if (topic.copy() instanceof TopicPlan.Copy.Missing
+            if (!(topic.copy() instanceof TopicPlan.Copy.Open)
                     && !topic.topic().leftOut().isEmpty()) {
                 streams()
                         .report(topic.name() + ": configs that Weirlog does not support: "

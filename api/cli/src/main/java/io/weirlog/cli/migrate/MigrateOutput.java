@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.support.TextTable;
+import io.weirlog.server.config.Units;
 import java.util.List;
 import java.util.Locale;
 
@@ -16,7 +17,7 @@ final class MigrateOutput {
     private static final String MOVED = "Next: give your programs the address of Weirlog's kafka.port as"
             + " bootstrap.servers, and start them. Groups resume at their committed offsets.";
     private static final String NEVER =
-            "Not moved: users, broker configs, share groups, and the state of producers. --access moves ACLs and quotas.";
+            "Not moved: users, broker configs, and the state of producers. --access moves ACLs and quotas.";
     private static final String NEVER_OF_ACCESS =
             "Not moved: super.users, allow.everyone.if.no.acl.found, and delegation tokens.";
 
@@ -32,7 +33,14 @@ final class MigrateOutput {
                         Quantities.number(topic.toCopy()),
                         words(topic.copy()),
                         String.join(", ", topic.topic().leftOut())));
-        return table + System.lineSeparator() + System.lineSeparator() + NEVER;
+        long bytes = forecasts.stream()
+                .mapToLong(topic -> topic.diskBytes().orElse(0))
+                .sum();
+        var room = bytes == 0
+                ? ""
+                : "The copies need about " + Units.showSize(bytes) + " more on Weirlog's disks."
+                        + System.lineSeparator();
+        return table + System.lineSeparator() + System.lineSeparator() + room + NEVER;
     }
 
     private static String words(TopicPlan.Copy copy) {
@@ -51,6 +59,7 @@ final class MigrateOutput {
             json.addProperty("topic", topic.name());
             json.addProperty("partitions", topic.topic().partitions());
             json.addProperty("offsets_to_copy", topic.toCopy());
+            forecast.diskBytes().ifPresent(bytes -> json.addProperty("disk_bytes", bytes));
             json.addProperty("in_weirlog", words(topic.copy()));
             json.add("configs_left_out", Json.strings(topic.topic().leftOut()));
             json.add("notes", Json.strings(forecast.notes()));
@@ -110,6 +119,7 @@ final class MigrateOutput {
         return switch (state) {
             case COPIED -> "copied";
             case OPEN -> "moved";
+            case INCOMPLETE -> "incomplete";
             case FAILED -> "not moved";
         };
     }

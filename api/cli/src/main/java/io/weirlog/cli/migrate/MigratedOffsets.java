@@ -29,14 +29,17 @@ final class MigratedOffsets {
     /// The positions that still have to be copied.
     ///
     /// @param inKafka the group's committed offsets in Kafka
+    /// @param inWeirlog its positions in Weirlog
     static Map<PartitionRef, GroupPosition> pending(
-            Groups groups, String group, Map<PartitionRef, GroupPosition> inKafka) {
-        var inWeirlog = GroupMigration.committed(groups, group);
+            Groups groups,
+            String group,
+            Map<PartitionRef, GroupPosition> inKafka,
+            Map<PartitionRef, GroupPosition> inWeirlog) {
         if (inKafka.keySet().stream().noneMatch(inWeirlog::containsKey)) {
             return inKafka;
         }
         var pending = new HashMap<>(inKafka);
-        GroupMigration.committed(groups, groupFor(group)).forEach((partition, mark) -> {
+        TargetGroups.committed(groups, groupFor(group)).forEach((partition, mark) -> {
             var original = inKafka.get(partition);
             var copy = inWeirlog.get(partition);
             if (original != null && copy != null && isSettled(mark, original, copy)) {

@@ -15,6 +15,8 @@ public record MigrationResult(List<Topic> topics, List<Group> groups) {
         COPIED,
         /// The copy is complete and open to writers.
         OPEN,
+        /// The topic is open to writers, but records or readers have stayed behind in Kafka.
+        INCOMPLETE,
         /// The copy stays closed, for the reason in `problem`.
         FAILED
     }

@@ -102,7 +102,8 @@ final class PartitionCheck {
         }
     }
 
-    /// A record may be missing in Kafka only because it was compacted or deleted there after it was copied.
+    /// A record may be missing in Kafka only because it was compacted or deleted there after it was copied. [KeyCheck]
+    /// validates the effect of compaction.
     private void requireGone(long offset) throws MigrationFailed {
         if (topic.isCompacted() || offset < originalStart) {
             return;

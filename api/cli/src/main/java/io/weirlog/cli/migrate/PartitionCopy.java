@@ -8,6 +8,7 @@ import io.weirlog.kafka.migrate.KafkaSource;
 import io.weirlog.kafka.migrate.SourceBatches;
 import io.weirlog.kafka.migrate.SourceRange;
 import io.weirlog.kafka.migrate.SourceTopic;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -25,13 +26,16 @@ final class PartitionCopy {
     private final SourceTopic topic;
     private final PartitionRef partition;
     private final ProgressListener listener;
+    private final UploadBacklog backlog;
 
     PartitionCopy(
             KafkaSource source,
             WeirlogClient target,
             SourceTopic topic,
             PartitionRef partition,
-            ProgressListener listener) {
+            ProgressListener listener,
+            UploadBacklog backlog) {
+        this.backlog = backlog;
         this.source = source;
         this.target = target;
         this.topic = topic;
@@ -59,6 +63,12 @@ final class PartitionCopy {
                 var position = copy.position();
                 switch (batches.read(position)) {
                     case SourceBatches.Found.Batches(var found) -> {
+                        if (backlog.isDue(
+                                topic.name(),
+                                found.stream().mapToLong(ByteBuffer::remaining).sum())) {
+                            copy.flush();
+                            backlog.await(listener);
+                        }
                         found.forEach(copy::append);
                         listener.advanced(copy.position() - position);
                     }

@@ -3,8 +3,11 @@ package io.weirlog.cli.migrate;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.kafka.migrate.SourceException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
@@ -13,7 +16,8 @@ final class TopicMigration {
     private final TopicPlan plan;
     private final List<Future<Moved>> underWay = new ArrayList<>();
     private final List<Moved> done = new ArrayList<>();
-    private final List<String> notes = new ArrayList<>();
+    private final Set<String> notes = new LinkedHashSet<>();
+    private OptionalLong diskBytes = OptionalLong.empty();
     private boolean open;
     private Optional<String> problem = Optional.empty();
 
@@ -22,7 +26,7 @@ final class TopicMigration {
     /// @param copied the number of copied offsets
     /// @param compared the number of compared records
     /// @param end the copy's log end offset
-    record Moved(int partition, long copied, long compared, long end) {}
+    record Moved(long copied, long compared, long end) {}
 
     /// One step of the move. If it fails, only this topic fails.
     interface Step {
@@ -36,8 +40,8 @@ final class TopicMigration {
             case TopicPlan.Copy.Open(var moved) when moved -> open = true;
             case TopicPlan.Copy.Open _ ->
                 problem = Optional.of(
-                        "Weirlog has a topic of that name, which is not a copy and is left unchanged. Delete it, or"
-                                + " exclude it with --topic");
+                        "Weirlog has a topic of that name without a record of a migration, and leaves it unchanged. It"
+                                + " may be in use, or an earlier version may have moved it: exclude it with --topic");
             case TopicPlan.Copy.Unknown(var why) -> problem = Optional.of(why);
         }
     }
@@ -54,23 +58,33 @@ final class TopicMigration {
     /// Runs a step, unless the topic is finished or has failed.
     void then(Step step) {
         if (goesOn()) {
-            try {
-                step.run();
-            } catch (MigrationFailed | WeirlogException | SourceException e) {
-                failed(e);
-            }
+            attempt(step);
         }
     }
 
-    private void failed(Throwable failure) {
+    /// Whether an earlier run has opened the topic.
+    boolean wasMoved() {
+        return plan.copy() instanceof TopicPlan.Copy.Open(var moved) && moved;
+    }
+
+    /// Runs a step in any state.
+    void attempt(Step step) {
+        try {
+            step.run();
+        } catch (MigrationFailed | WeirlogException | SourceException e) {
+            failed(e);
+        }
+    }
+
+    void failed(Throwable failure) {
+        boolean isKnown = failure instanceof MigrationFailed
+                || failure instanceof WeirlogException
+                || failure instanceof SourceException;
+        var text = isKnown ? String.valueOf(failure.getMessage()) : "unexpected " + failure;
         if (problem.isEmpty()) {
-            problem = Optional.of(
-                    switch (failure) {
-                        case MigrationFailed known -> String.valueOf(known.getMessage());
-                        case WeirlogException known -> known.getMessage();
-                        case SourceException known -> known.getMessage();
-                        default -> "unexpected " + failure;
-                    });
+            problem = Optional.of(text);
+        } else if (wasMoved()) {
+            note(text);
         }
     }
 
@@ -88,13 +102,13 @@ final class TopicMigration {
         }
     }
 
-    /// Returns the log end offset of a partition's copy.
-    long end(int partition) {
-        return done.stream()
-                .filter(moved -> moved.partition() == partition)
-                .mapToLong(Moved::end)
-                .findFirst()
-                .orElse(0);
+    /// Returns the log end offsets of the copy, by partition. It has all partitions unless the topic has failed.
+    List<Long> ends() {
+        return done.stream().map(Moved::end).toList();
+    }
+
+    void needs(long bytes) {
+        diskBytes = OptionalLong.of(bytes);
     }
 
     void note(String note) {
@@ -102,11 +116,18 @@ final class TopicMigration {
     }
 
     DryRunResult forecast() {
-        return new DryRunResult(plan, notes, problem);
+        return new DryRunResult(plan, List.copyOf(notes), problem, diskBytes);
     }
 
     void opened() {
         open = true;
+    }
+
+    private MigrationResult.State state() {
+        if (problem.isPresent()) {
+            return open ? MigrationResult.State.INCOMPLETE : MigrationResult.State.FAILED;
+        }
+        return open ? MigrationResult.State.OPEN : MigrationResult.State.COPIED;
     }
 
     MigrationResult.Topic outcome() {
@@ -115,10 +136,8 @@ final class TopicMigration {
                 plan.topic().partitions(),
                 done.stream().mapToLong(Moved::copied).sum(),
                 done.stream().mapToLong(Moved::compared).sum(),
-                open
-                        ? MigrationResult.State.OPEN
-                        : problem.isPresent() ? MigrationResult.State.FAILED : MigrationResult.State.COPIED,
+                state(),
                 problem,
-                notes);
+                List.copyOf(notes));
     }
 }

@@ -35,7 +35,9 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
     }
 
     /// The start and end offsets of a partition's copy, and the offset up to which it was compared.
-    public record Extent(long start, long end, long compared) {
+    ///
+    /// @param proved the offset before which the copy lacks no deletion of a key
+    public record Extent(long start, long end, long compared, long proved) {
         /// The number of offsets that are compared again. After an unclean election, Kafka may have truncated its log
         /// and written different records at offsets that were already copied.
         private static final long COMPARED_AGAIN = 10_000;
@@ -46,11 +48,11 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
         }
 
         Extent beginningAt(long newStart) {
-            return new Extent(Math.max(start, newStart), Math.max(end, newStart), compared);
+            return new Extent(Math.max(start, newStart), Math.max(end, newStart), compared, proved);
         }
 
         Extent endingAt(long newEnd) {
-            return new Extent(start, newEnd, compared);
+            return new Extent(start, newEnd, compared, proved);
         }
     }
 
@@ -65,7 +67,7 @@ public record TopicPlan(SourceTopic topic, SortedMap<Integer, SourceRange> range
     Extent extent(int partition) {
         return copy instanceof Copy.Begun(var extents) && partition < extents.size()
                 ? extents.get(partition)
-                : new Extent(0, 0, 0);
+                : new Extent(0, 0, 0, 0);
     }
 
     /// Returns the number of offsets left to copy.

@@ -6,6 +6,7 @@ import io.weirlog.cli.support.TextTable;
 import io.weirlog.client.PartitionDescription;
 import io.weirlog.client.TopicDescription;
 import io.weirlog.common.BrokerId;
+import io.weirlog.kafka.migrate.ConfigNames;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -43,8 +44,10 @@ final class TopicDescribeCommand extends ClientCommand {
                         Quantities.orDash(partition.sizeBytes())));
         var configs = new TextTable("CONFIG", "VALUE", "SET");
         topic.configs()
-                .forEach(config ->
-                        configs.row(config.key(), config.value(), config.overridden() ? "on the topic" : "by default"));
+                .forEach(config -> configs.row(
+                        config.key(),
+                        config.key().equals(ConfigNames.MIGRATION) ? "(see -o json)" : config.value(),
+                        config.overridden() ? "on the topic" : "by default"));
         return String.join(
                 System.lineSeparator(),
                 "topic " + topic.name() + ", id " + topic.id(),

@@ -135,7 +135,8 @@ public final class KafkaTopicConfigs {
                         : DescribeConfigsResponse.ConfigType.LONG;
             case TopicConfigType.Fraction _ -> DescribeConfigsResponse.ConfigType.DOUBLE;
             case TopicConfigType.Flag() -> DescribeConfigsResponse.ConfigType.BOOLEAN;
-            case TopicConfigType.OneOf _, TopicConfigType.Name _ -> DescribeConfigsResponse.ConfigType.STRING;
+            case TopicConfigType.OneOf _, TopicConfigType.Name _, TopicConfigType.Text _ ->
+                DescribeConfigsResponse.ConfigType.STRING;
             case TopicConfigType.SomeOf _, TopicConfigType.Replicas _ -> DescribeConfigsResponse.ConfigType.LIST;
         };
     }

@@ -1,36 +1,31 @@
 package io.weirlog.kafka.migrate;
 
+import io.weirlog.metadata.access.ReservedTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.ClassicGroupState;
-import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
@@ -39,7 +34,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
@@ -48,6 +45,8 @@ public final class KafkaSource implements AutoCloseable {
     private static final long ANSWER_SECONDS_MAX = 90;
     /// Clients give up after a minute by default: too long for an address with a typing error.
     private static final String REACH_MILLIS_MAX = "20000";
+
+    private static final Set<String> UNMARKED_INTERNAL_TOPICS = Set.of("__remote_log_metadata", "__cluster_metadata");
 
     private final Map<String, Object> properties;
     private final Admin admin;
@@ -73,17 +72,18 @@ public final class KafkaSource implements AutoCloseable {
                     properties.getOrDefault(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, REACH_MILLIS_MAX));
         }
         all.putAll(properties);
+        OAuthSources.allow(properties);
         try {
             return new KafkaSource(all, Admin.create(all));
         } catch (KafkaException e) {
-            throw SourceException.of("its clients cannot be set up", e.getCause() == null ? e : e.getCause());
+            throw SourceException.of("its clients cannot be set up", e);
         }
     }
 
     /// Returns the matching topics, sorted by name. Kafka's internal topics are always excluded.
     public List<SourceTopic> topics(Predicate<String> wanted) {
         var names = get("its topics cannot be listed", admin.listTopics().listings()).stream()
-                .filter(topic -> !topic.isInternal())
+                .filter(topic -> !topic.isInternal() && !isInternal(topic.name()))
                 .map(TopicListing::name)
                 .filter(wanted)
                 .sorted()
@@ -107,6 +107,7 @@ public final class KafkaSource implements AutoCloseable {
                         topic.topicId().toString(),
                         topic.partitions().size(),
                         ours.carried(),
+                        ours.tiering(),
                         ours.leftOut(),
                         ours.changes()));
             }
@@ -116,10 +117,7 @@ public final class KafkaSource implements AutoCloseable {
 
     /// Returns the current offset range of each partition of a topic.
     public SortedMap<Integer, SourceRange> ranges(SourceTopic topic) {
-        var partitions = new ArrayList<TopicPartition>();
-        for (var partition = 0; partition < topic.partitions(); partition++) {
-            partitions.add(new TopicPartition(topic.name(), partition));
-        }
+        var partitions = partitions(topic);
         // Query in this order, so that concurrent writes cannot put the last stable offset beyond the end offset.
         var starts = offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
         var stable = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
@@ -147,70 +145,70 @@ public final class KafkaSource implements AutoCloseable {
                 .offset();
     }
 
-    /// The groups that have committed something, by name.
-    public List<SourceGroup> groups() {
-        // Fail if any broker does not answer: topics must not be opened while the offsets of its groups are missing.
-        var listed = get("its groups cannot be listed", admin.listGroups().all()).stream()
-                .filter(group -> group.type().filter(GroupType.SHARE::equals).isEmpty())
-                .collect(Collectors.toMap(GroupListing::groupId, Function.identity(), (one, _) -> one, TreeMap::new));
-        if (listed.isEmpty()) {
+    public SourceGroups.Listing groups() {
+        return new SourceGroups(properties, admin).read();
+    }
+
+    /// Returns the bytes of one replica of each topic on Kafka's disks. The answer has all topics, also hidden ones.
+    ///
+    /// @throws SourceException without DESCRIBE on the cluster
+    public Map<String, Long> localBytes() {
+        var brokers = get(
+                        "its brokers cannot be listed", admin.describeCluster().nodes())
+                .stream()
+                .map(Node::id)
+                .toList();
+        var largest = new HashMap<TopicPartition, Long>();
+        get("its disks cannot be described", admin.describeLogDirs(brokers).allDescriptions()).values().stream()
+                .flatMap(directories -> directories.values().stream())
+                .forEach(directory -> directory
+                        .replicaInfos()
+                        .forEach((partition, replica) -> largest.merge(partition, replica.size(), Math::max)));
+        var bytes = new TreeMap<String, Long>();
+        largest.forEach((partition, size) -> bytes.merge(partition.topic(), size, Long::sum));
+        return bytes;
+    }
+
+    /// Returns the sum of the offsets at which a tiered topic's partitions begin on Kafka's disks.
+    public long localStarts(SourceTopic topic) {
+        return offsets(partitions(topic), OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED).values().stream()
+                .mapToLong(ListOffsetsResultInfo::offset)
+                .sum();
+    }
+
+    /// Returns the matching topics that the user may not describe, as far as the list of Kafka's disks reveals them.
+    public List<String> hiddenTopics(Predicate<String> wanted) {
+        List<String> stored;
+        try {
+            stored = localBytes().keySet().stream()
+                    .filter(wanted.and(name -> !isInternal(name)))
+                    .toList();
+        } catch (SourceException deniedOrUnsupported) {
             return List.of();
         }
-        var specs = listed.keySet().stream()
-                .collect(Collectors.toMap(Function.identity(), _ -> new ListConsumerGroupOffsetsSpec()));
-        var offsets = get(
-                "the offsets of its groups cannot be read",
-                admin.listConsumerGroupOffsets(specs).all());
-        var committed = new TreeMap<String, Map<String, Map<Integer, SourceGroup.Position>>>();
-        offsets.forEach((name, positions) -> committed.put(name, positions(name, positions)));
-        committed.values().removeIf(Map::isEmpty);
-        listed.keySet().retainAll(committed.keySet());
-        var active = active(listed.values());
-        return committed.entrySet().stream()
-                .map(group -> new SourceGroup(group.getKey(), active.contains(group.getKey()), group.getValue()))
+        var hidden = new TreeSet<String>();
+        admin.describeTopics(stored).topicNameValues().forEach((name, answer) -> {
+            try {
+                get("its topics cannot be described", answer);
+            } catch (SourceException e) {
+                if (e.getCause() instanceof TopicAuthorizationException) {
+                    hidden.add(name);
+                }
+            }
+        });
+        return List.copyOf(hidden);
+    }
+
+    private static boolean isInternal(String topic) {
+        return Topic.isInternal(topic)
+                || UNMARKED_INTERNAL_TOPICS.contains(topic)
+                || ReservedTopics.ALL.contains(topic);
+    }
+
+    private static List<TopicPartition> partitions(SourceTopic topic) {
+        return IntStream.range(0, topic.partitions())
+                .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                 .toList();
-    }
-
-    /// The names of the groups that have members.
-    private Set<String> active(Collection<GroupListing> groups) {
-        var active = new HashSet<String>();
-        var unclear = new ArrayList<String>();
-        for (var group : groups) {
-            var state = group.groupState();
-            if (state.isEmpty()) {
-                unclear.add(group.groupId());
-            } else if (state.get() != GroupState.EMPTY && state.get() != GroupState.DEAD) {
-                active.add(group.groupId());
-            }
-        }
-        // Kafka lists states since 2.6. Before, all groups were classic ones.
-        if (!unclear.isEmpty()) {
-            get(
-                            "its groups cannot be described",
-                            admin.describeClassicGroups(unclear).all())
-                    .forEach((name, group) -> {
-                        if (group.state() != ClassicGroupState.EMPTY && group.state() != ClassicGroupState.DEAD) {
-                            active.add(name);
-                        }
-                    });
-        }
-        return active;
-    }
-
-    private Map<String, Map<Integer, SourceGroup.Position>> positions(
-            String group, Map<TopicPartition, OffsetAndMetadata> committed) {
-        if (committed.values().stream().anyMatch(Objects::isNull)) {
-            var brokers =
-                    get("its brokers cannot be listed", admin.describeCluster().nodes());
-            try (var requests = new BrokerRequests(new AdminClientConfig(properties), group)) {
-                return NegativeCommits.read(requests, brokers.iterator().next(), group);
-            }
-        }
-        var positions = new TreeMap<String, Map<Integer, SourceGroup.Position>>();
-        committed.forEach((partition, offset) -> positions
-                .computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
-                .put(partition.partition(), new SourceGroup.Position(offset.offset(), offset.metadata())));
-        return positions;
     }
 
     /// The cluster's ACLs, quotas and users.
@@ -242,9 +240,9 @@ public final class KafkaSource implements AutoCloseable {
     }
 
     /// Returns empty if the cluster lacks the feature, or is too old to list it.
-    private static <T> Optional<T> ifOffered(String what, KafkaFuture<T> answer) {
+    static <T> Optional<T> ifOffered(String what, KafkaFuture<T> answer) {
         try {
-            return Optional.of(get(what + " cannot be listed", answer));
+            return Optional.ofNullable(get(what + " cannot be listed", answer));
         } catch (SourceException e) {
             if (e.getCause() instanceof SecurityDisabledException
                     || e.getCause() instanceof UnsupportedVersionException) {
@@ -284,11 +282,11 @@ public final class KafkaSource implements AutoCloseable {
             var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
             return new SourceRecords(new TopicPartition(topic, partition), consumer, from, end);
         } catch (KafkaException e) {
-            throw SourceException.of("a consumer cannot be set up", e.getCause() == null ? e : e.getCause());
+            throw SourceException.of("a consumer cannot be set up", e);
         }
     }
 
-    private static <T> T get(String whatFailed, KafkaFuture<T> answer) {
+    static <T> T get(String whatFailed, KafkaFuture<T> answer) {
         try {
             return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -2,9 +2,11 @@ package io.weirlog.kafka.migrate;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchResponse;
 
 /// The committed records of one partition as batches of Weirlog's log, at their offsets. Records stay compressed as
 /// their producer compressed them.
@@ -48,6 +50,25 @@ public final class SourceBatches implements AutoCloseable {
             // Kafka's classes report corrupt data with unchecked exceptions.
             throw SourceException.of("the log of " + partition + " is damaged near offset " + from, e);
         }
+    }
+
+    /// Returns whether Kafka still has a record or a marker at each of these offsets; false if it is stopped first.
+    public boolean isIntact(long from, long end, BooleanSupplier stopped) throws InterruptedException {
+        long next = from;
+        while (next < end) {
+            long asked = next;
+            for (var batch : FetchResponse.recordsOrFail(fetcher.fetch(asked)).batches()) {
+                var count = batch.countOrNull();
+                if (count == null || batch.baseOffset() > next || count < batch.nextOffset() - batch.baseOffset()) {
+                    return next >= end;
+                }
+                next = batch.nextOffset();
+            }
+            if (next <= asked || stopped.getAsBoolean()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

@@ -19,13 +19,18 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 /// Kafka's broker config survives the migration. That includes built-in defaults, because a Weirlog node may have
 /// different defaults for new topics.
 ///
+/// @param tiering the configs of the archive, if the topic is tiered
 /// @param changes a sentence for each value that was replaced by the nearest one that Weirlog has, by name
-record SourceConfigs(Map<String, String> carried, List<String> leftOut, Map<String, String> changes) {
+record SourceConfigs(
+        Map<String, String> carried, Map<String, String> tiering, List<String> leftOut, Map<String, String> changes) {
     private static final Pattern WHOLE = Pattern.compile("-?\\d+");
 
     static SourceConfigs of(Config config) {
         var carried = new TreeMap<String, String>();
         var leftOut = new ArrayList<String>();
+        var tiering = new TreeMap<String, String>();
+        var enabled = config.get(TopicConfigs.REMOTE_STORAGE_ENABLE);
+        boolean isTiered = enabled != null && Boolean.parseBoolean(enabled.value());
         for (var entry : config.entries()) {
             var value = Optional.ofNullable(entry.value()).orElse("");
             var known = KafkaTopicConfigs.find(entry.name());
@@ -33,6 +38,8 @@ record SourceConfigs(Map<String, String> carried, List<String> leftOut, Map<Stri
                     known.filter(key -> key.defaultValue().equals(value)).isPresent();
             if (known.isPresent() && !KafkaTopicConfigs.hasNoEffectWithoutArchive(entry.name())) {
                 carried.put(entry.name(), value);
+            } else if (isTiered && TopicConfigs.concernsArchive(entry.name())) {
+                tiering.put(entry.name(), value);
             } else if (!isDefault && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
                 leftOut.add(entry.name() + "=" + value);
             }
@@ -59,7 +66,7 @@ record SourceConfigs(Map<String, String> carried, List<String> leftOut, Map<Stri
                     TopicConfigs.CLEANUP_POLICY,
                     "the empty cleanup.policy becomes delete with retention.ms=-1 and retention.bytes=-1");
         }
-        return new SourceConfigs(carried, leftOut, changes);
+        return new SourceConfigs(carried, tiering, leftOut, changes);
     }
 
     /// Returns the nearest supported value. A malformed number is left unchanged, so the broker rejects it and names

@@ -1,8 +1,10 @@
 package io.weirlog.kafka.migrate;
 
+import com.google.common.base.Throwables;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
 
 /// Thrown when an operation on the source Kafka cluster fails. The message names the operation and the cause.
 public final class SourceException extends RuntimeException {
@@ -21,9 +23,20 @@ public final class SourceException extends RuntimeException {
                         && failure.getCause() != null
                 ? failure.getCause()
                 : failure;
-        var why = Optional.ofNullable(cause.getMessage()).orElse("");
-        var name = cause.getClass().getSimpleName();
-        return new SourceException("Kafka: " + what + ": " + (why.isBlank() ? name : why + " (" + name + ")"), cause);
+        // Kafka's clients wrap a failed login several times, in messages that name no reason.
+        var reasons = new StringBuilder();
+        for (var link : Throwables.getCausalChain(cause)) {
+            var why = Optional.ofNullable(link.getMessage()).orElse("").strip().replaceAll("\\s+", " ");
+            var name = link.getClass().getSimpleName();
+            boolean isWrapper = link.getClass() == KafkaException.class
+                    && link.getCause() != null
+                    && (why.startsWith("Failed to c")
+                            || why.startsWith(link.getCause().getClass().getName()));
+            if (!isWrapper && reasons.indexOf(why.isEmpty() ? name : why) < 0) {
+                reasons.append(": ").append(why.isEmpty() ? name : why + " (" + name + ")");
+            }
+        }
+        return new SourceException("Kafka: " + what + reasons, cause);
     }
 
     @Override

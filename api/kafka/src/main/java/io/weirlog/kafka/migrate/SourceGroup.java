@@ -1,14 +1,33 @@
 package io.weirlog.kafka.migrate;
 
 import java.util.Map;
+import java.util.Optional;
 
-/// A consumer group with its committed offsets.
+/// A consumer group with its committed offsets, or a share group with its start offsets.
 ///
 /// @param active whether it has members
 /// @param offsets by topic and partition
-public record SourceGroup(String name, boolean active, Map<String, Map<Integer, Position>> offsets) {
+/// @param configs those that are not at their defaults; empty if the user may not read them
+public record SourceGroup(
+        String name,
+        Type type,
+        boolean active,
+        Map<String, Map<Integer, Position>> offsets,
+        Optional<Map<String, String>> configs) {
+    /// The group's protocol.
+    public enum Type {
+        CLASSIC,
+        CONSUMER,
+        STREAMS,
+        SHARE
+    }
+
     public SourceGroup {
         offsets = Map.copyOf(offsets);
+    }
+
+    public boolean isShared() {
+        return type == Type.SHARE;
     }
 
     /// The position at which the group resumes reading a partition.

@@ -8,6 +8,7 @@ import java.util.Map;
 ///
 /// @param id distinguishes it from other topics of the same name; identical for all topics if Kafka has no topic ids
 /// @param configs the effective values of all configs that Weirlog supports
+/// @param tiering the configs of the archive, if the topic is tiered
 /// @param leftOut configs of the topic that Weirlog does not have, as `name=value`
 /// @param changes a sentence for each config whose value in `configs` is not that in Kafka, by name
 public record SourceTopic(
@@ -15,10 +16,12 @@ public record SourceTopic(
         String id,
         int partitions,
         Map<String, String> configs,
+        Map<String, String> tiering,
         List<String> leftOut,
         Map<String, String> changes) {
     public SourceTopic {
         configs = Map.copyOf(configs);
+        tiering = Map.copyOf(tiering);
         leftOut = List.copyOf(leftOut);
         changes = Map.copyOf(changes);
     }

@@ -23,6 +23,7 @@ import io.weirlog.replication.execution.ReplicationClock;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.LogRateLimiter;
 import io.weirlog.server.Timers;
+import io.weirlog.server.partition.RestoredTopics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -210,7 +211,7 @@ public final class ArchiveUploader {
 
     private static boolean isUploaded(TopicImage topic) {
         var configs = TopicConfigs.effective(topic.configs());
-        return configs.isArchived() && !configs.booleanValue(TopicConfigs.IMPORTING);
+        return configs.isArchived() && !RestoredTopics.defersUploads(topic);
     }
 
     private boolean isCurrent(Led one) {

@@ -10,6 +10,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.replication.partition.PartitionView;
+import io.weirlog.server.partition.RestoredTopics;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,12 +18,7 @@ import java.util.stream.Stream;
 ///
 /// @param prefix the cluster's folder
 record ArchivedReplica(
-        BrokerId self,
-        String prefix,
-        TopicImage topic,
-        PartitionImage partition,
-        boolean compacted,
-        boolean importing) {
+        BrokerId self, String prefix, TopicImage topic, PartitionImage partition, boolean compacted, boolean deferred) {
     /// The followers of a compacted topic are left out: they neither rely on its backup nor repair it.
     static Stream<ArchivedReplica> of(BrokerId self, String prefix, OwnTopics.Own own) {
         var topic = own.topic();
@@ -31,10 +27,10 @@ record ArchivedReplica(
         }
         var configs = TopicConfigs.effective(topic.configs());
         boolean compacted = configs.isCompacted();
-        boolean importing = configs.booleanValue(TopicConfigs.IMPORTING);
+        boolean deferred = RestoredTopics.defersUploads(topic);
         return own.hosted().stream()
                 .filter(one -> topic.archiveHead(one.partition()).isPresent())
-                .map(one -> new ArchivedReplica(self, prefix, topic, one, compacted, importing))
+                .map(one -> new ArchivedReplica(self, prefix, topic, one, compacted, deferred))
                 .filter(replica -> !compacted || replica.leads());
     }
 
@@ -46,9 +42,9 @@ record ArchivedReplica(
         return topic.archiveHead(partition.partition()).orElseThrow();
     }
 
-    /// Returns false for an importing topic, whose heads only its restore may change.
+    /// Returns false while the topic [defers its uploads][RestoredTopics#defersUploads].
     boolean leads() {
-        return !importing && partition.leader().equals(Optional.of(self));
+        return !deferred && partition.leader().equals(Optional.of(self));
     }
 
     String folder() {
@@ -68,7 +64,7 @@ record ArchivedReplica(
                         && !view.highWatermark().isBefore(head().end())
                 ? Optional.of(view.log())
                 : ports.leading(id(), epoch).map(PartitionView.Leading::log);
-        return log.filter(open -> !importing && LogFacts.continues(open, head()));
+        return log.filter(open -> !deferred && LogFacts.continues(open, head()));
     }
 
     @Override

@@ -64,6 +64,9 @@ public final class KeyRules {
     static Optional<String> problem(String name, String value) {
         if (name.startsWith(ConfigKeys.TOPIC_DEFAULTS_PREFIX)) {
             var config = topicConfig(name);
+            if (config.equals(TopicConfigs.MIGRATION)) {
+                return Optional.of(config + " has no default");
+            }
             return TopicConfigs.problems(Map.of(config, Units.plainConfig(config, value))).stream()
                     .findFirst();
         }

@@ -41,6 +41,16 @@ public final class RestoredTopics {
         return TopicConfigs.effective(topic.configs()).booleanValue(TopicConfigs.IMPORTING);
     }
 
+    /// Returns whether uploads wait for the end of an import. Only a restore may change the heads of its topics, but a
+    /// tiered copy from Kafka is uploaded at once, so that it need not fit on the disks.
+    public static boolean defersUploads(TopicImage topic) {
+        boolean isTieredCopy = topic.configs().containsKey(TopicConfigs.MIGRATION)
+                && topic.archive().origin().isEmpty()
+                && topic.archive().id().equals(topic.id())
+                && TopicConfigs.effective(topic.configs()).isTiered();
+        return !isTieredCopy && isImporting(topic);
+    }
+
     /// Returns the record of the restore that created the topic. An undeleted topic only inherits its origin.
     public static Optional<TopicOrigin> origin(TopicImage topic) {
         return topic.archive().origin().filter(origin -> isRestoredFrom(topic, origin.source()));

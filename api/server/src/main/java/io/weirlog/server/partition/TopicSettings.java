@@ -47,7 +47,7 @@ public final class TopicSettings {
         var effective = TopicConfigs.effective(topic.configs());
         // "producer" leaves the choice to the writer.
         return new Settings(
-                logConfig(effective).build(),
+                logConfig(topic, effective).build(),
                 Compression.fromName(effective.text(TopicConfigs.COMPRESSION_TYPE)),
                 effective.intValue(TopicConfigs.MIN_INSYNC_REPLICAS),
                 effective.booleanValue(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
@@ -56,13 +56,13 @@ public final class TopicSettings {
     /// The topic's log config while a recovery suspends retention and compaction.
     LogConfig held(TopicImage topic, boolean pausesWrites) {
         var configs = TopicConfigs.effective(topic.configs());
-        return logConfig(configs)
+        return logConfig(topic, configs)
                 .held(true)
                 .paused(pausesWrites && configs.isTiered())
                 .build();
     }
 
-    private LogConfig.Builder logConfig(EffectiveConfigs configs) {
+    private LogConfig.Builder logConfig(TopicImage topic, EffectiveConfigs configs) {
         var cleanup = configs.list(TopicConfigs.CLEANUP_POLICY);
         var byQueue = !configs.text(TopicConfigs.RETENTION_QUEUE).isEmpty();
         return LogConfig.builder()
@@ -100,6 +100,7 @@ public final class TopicSettings {
                 .durability(configs.durability())
                 .timestampType(TimestampType.fromConfig(configs.text(TopicConfigs.MESSAGE_TIMESTAMP_TYPE))
                         .orElseThrow())
+                .uploadsImport(RestoredTopics.isImporting(topic) && !RestoredTopics.defersUploads(topic))
                 .importing(configs.booleanValue(TopicConfigs.IMPORTING));
     }
 

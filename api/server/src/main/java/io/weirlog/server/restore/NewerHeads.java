@@ -82,7 +82,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
 
     /// Only tiered topics are searched. A compacted topic needs all records on disk, so its head cannot advance alone.
     static boolean isSearched(TopicImage topic) {
-        return TopicConfigs.effective(topic.configs()).isTiered() && !RestoredTopics.isImporting(topic);
+        return TopicConfigs.effective(topic.configs()).isTiered() && !RestoredTopics.defersUploads(topic);
     }
 
     /// @param versionsEnd the first version that belongs to this history's own uploads

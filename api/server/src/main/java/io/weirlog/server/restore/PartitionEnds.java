@@ -39,7 +39,7 @@ final class PartitionEnds {
         var ends = new ArrayList<CheckpointEnd>();
         var byLeader = new TreeMap<BrokerId, List<ListOffsetsPartition>>();
         for (var topic : image.topics()) {
-            if (!TopicConfigs.effective(topic.configs()).isArchived() || RestoredTopics.isImporting(topic)) {
+            if (!TopicConfigs.effective(topic.configs()).isArchived() || RestoredTopics.defersUploads(topic)) {
                 continue;
             }
             for (var partition : topic.partitions()) {

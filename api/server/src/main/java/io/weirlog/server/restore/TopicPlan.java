@@ -152,9 +152,11 @@ record TopicPlan(
         var configs = SwitchOffRules.cancelled(existing.orElse(source));
         if (!name.equals(source.name())) {
             configs.remove(TopicConfigs.RETENTION_QUEUE);
+            configs.remove(TopicConfigs.MIGRATION);
         }
         if (!isRecorded()) {
-            // Below feature level 4 the controllers refuse this config.
+            // Below feature level 4 the controllers refuse these configs.
+            configs.remove(TopicConfigs.MIGRATION);
             configs.remove(TopicConfigs.ONCE_COMPACTED);
         }
         configs.putAll(from.request().getConfigsMap());

@@ -1,0 +1,226 @@
+package io.weirlog.cli.migrate;
+
+import static io.weirlog.cli.migrate.TwoClusters.assertSays;
+import static io.weirlog.cli.migrate.TwoClusters.config;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.weirlog.cli.Console;
+import io.weirlog.client.ConsumerOptions;
+import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerRecord;
+import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.fixture.TestNode;
+import io.weirlog.testing.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Exit code 0 means that both clusters have the same records, living keys and configs.
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class MigrateProofTest {
+    private static final Map<String, String> EAGERLY_COMPACTED = Map.of(
+            "cleanup.policy",
+            "compact",
+            "segment.bytes",
+            "4096",
+            "min.cleanable.dirty.ratio",
+            "0",
+            "delete.retention.ms",
+            "0");
+
+    private TwoClusters clusters;
+    private WeirlogClient original;
+    private WeirlogClient copy;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        clusters = new TwoClusters(folder);
+        original = clusters.source.client();
+        copy = clusters.target.client();
+    }
+
+    @AfterAll
+    void stop() {
+        clusters.close();
+    }
+
+    @Test
+    void eachRunCarriesChangedConfigsAndKeepsChosenOnes() {
+        clusters.fill("kept", Map.of("retention.ms", "3600000"));
+        clusters.migrate(0, "kept", "-c", "segment.ms=604800000");
+        copy.admin().alterTopic("kept", Map.of("segment.bytes", "77777"), Set.of());
+        original.admin().alterTopic("kept", Map.of("retention.ms", "-1", "segment.ms", "5000"), Set.of());
+        assertSays("retention.ms changes from 3600000 to -1", clusters.migrate(0, "kept", "--dry-run"));
+        assertEquals("3600000", config(clusters.target, "kept", "retention.ms"));
+        clusters.migrate(0, "kept");
+        clusters.migrate(0, "kept", "--finish", "-c", "max.message.bytes=5000");
+        Map.of("retention.ms", "-1", "segment.ms", "604800000", "segment.bytes", "77777", "max.message.bytes", "5000")
+                .forEach((key, value) -> assertEquals(value, config(clusters.target, "kept", key), key));
+    }
+
+    @Test
+    void optionsThatCannotBeAppliedAreRefused() {
+        clusters.fill("fixed", Map.of());
+        clusters.migrate(0, "fixed");
+        for (var mode : List.of("--dry-run", "--finish")) {
+            assertSays("durability", clusters.migrate(1, "fixed", mode, "-c", "durability=page-cache"));
+            assertSays("replication factor", clusters.migrate(1, "fixed", mode, "-r", "2"));
+        }
+        clusters.migrate(0, "fixed", "--finish");
+        assertSays("is not applied", clusters.migrate(0, "fixed", "-c", "retention.ms=1000"));
+    }
+
+    private void put(String topic, String key, @Nullable String value) {
+        try (var producer = original.producer()) {
+            producer.send(ProducerRecord.of(topic, key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8)))
+                    .join();
+        }
+    }
+
+    private void awaitCompacted(String topic, long before) {
+        Await.await("the first records are compacted away", () -> {
+            put(topic, "bob", "x".repeat(2_500));
+            try (var reader = original.consumer(ConsumerOptions.builder()
+                    .partition(topic, 0, StartAt.earliest())
+                    .build())) {
+                return reader.poll(Duration.ofSeconds(30)).iterator().next().offset() >= before;
+            }
+        });
+    }
+
+    @Test
+    void aKeyWhoseTombstoneWasNeverCopiedKeepsTheTopicClosed() {
+        clusters.source.create("homes", 1, EAGERLY_COMPACTED);
+        put("homes", "ann", "Paris");
+        clusters.migrate(0, "homes");
+        put("homes", "ann", null);
+        awaitCompacted("homes", 2);
+        original.admin().alterTopic("homes", Map.of("delete.retention.ms", "86400000"), Set.of());
+        clusters.migrate(0, "homes", "--no-compare");
+        for (int run = 0; run < 2; run++) {
+            assertSays("the key at offset 0 of homes-0 was deleted", clusters.migrate(1, "homes", "--finish"));
+        }
+        copy.admin().deleteTopic("homes");
+        clusters.migrate(0, "homes", "--finish");
+    }
+
+    @Test
+    void replacedKeysAndCopiedTombstonesAreNoDifference() {
+        clusters.source.create("towns", 1, EAGERLY_COMPACTED);
+        put("towns", "ann", "Paris");
+        put("towns", "eve", "Rome");
+        put("towns", "eve", null);
+        clusters.migrate(0, "towns");
+        put("towns", "ann", "Oslo");
+        put("towns", "ann", "Bern");
+        awaitCompacted("towns", 4);
+        clusters.migrate(0, "towns", "--finish");
+    }
+
+    @Test
+    void recordsThatStayedBehindAreReported() {
+        clusters.fill("forgotten", Map.of());
+        clusters.migrate(0, "forgotten", "--finish");
+        clusters.target.write("forgotten", 0, 0, 50);
+        copy.groups().delete("weirlog-migrate");
+        clusters.migrate(0, "forgotten", "--finish");
+        clusters.source.write("forgotten", 0, 100, 120);
+        for (var mode : List.of("--dry-run", "--finish")) {
+            assertSays("20 offsets stayed behind", clusters.migrate(1, "forgotten", mode));
+        }
+        original.admin().createPartitions("forgotten", 2);
+        clusters.source.write("forgotten", 1, 0, 5);
+        assertSays("25 offsets stayed behind", clusters.migrate(1, "forgotten"));
+    }
+
+    @Test
+    void aTieredTopicIsUploadedAndLeavesTheDiskDuringTheCopy() {
+        var partition = new PartitionRef("tiered", 0);
+        clusters.source.create(
+                "tiered",
+                1,
+                Map.of("remote.storage.enable", "true", "local.retention.bytes", "4096", "segment.bytes", "4096"));
+        for (int batch = 0; batch < 100; batch++) {
+            clusters.source.append("tiered", 0, batch + "x".repeat(2_000));
+        }
+        original.admin().deleteRecords(Map.of(partition, 10L));
+        assertEquals("", clusters.migrate(0, "tiered", "-c", "retention.bytes=4096"));
+        Await.await(
+                "the copy has left the disk",
+                () -> copy.admin()
+                                .describeTopic("tiered")
+                                .partitions()
+                                .getFirst()
+                                .sizeBytes()
+                                .orElseThrow()
+                        < 10_000);
+        assertEquals(
+                OptionalLong.of(10),
+                copy.admin()
+                        .listOffsets("tiered", StartAt.earliest())
+                        .getFirst()
+                        .offset());
+
+        original.admin().deleteRecords(Map.of(partition, 20L));
+        clusters.migrate(0, "tiered", "--finish", "-c", "retention.bytes=-1");
+        assertEquals(
+                OptionalLong.of(20),
+                copy.admin()
+                        .listOffsets("tiered", StartAt.earliest())
+                        .getFirst()
+                        .offset());
+        assertEquals("true", config(clusters.target, "tiered", "remote.storage.enable"));
+    }
+
+    @Test
+    void aTieredTopicStaysOnTheDisksOfAClusterWithoutAnArchive(@TempDir Path folder) throws Exception {
+        clusters.fill("untiered", Map.of("remote.storage.enable", "true"));
+        try (var plain = TestNode.start(folder)) {
+            for (var mode : List.of("--dry-run", "--no-compare", "--finish")) {
+                assertSays("this cluster has no archive", clusters.migrateTo(plain, 0, "untiered", mode));
+            }
+            assertEquals("false", config(plain, "untiered", "remote.storage.enable"));
+        }
+    }
+
+    @Test
+    void aRestoredTopicKeepsItsProof() {
+        clusters.fill("revived", Map.of("remote.storage.enable", "true"));
+        clusters.migrate(0, "revived", "--finish");
+        var proof = config(clusters.target, "revived", "migration");
+        assertSays("[100]", proof);
+        copy.backups().flush(Optional.of("revived"), Duration.ofSeconds(60));
+        copy.admin().deleteTopic("revived");
+        var restore = Console.run("archive", "restore", "revived", "--yes", "-b", clusters.target.clientAddress());
+        assertEquals(0, restore.code(), restore.err());
+        assertEquals(proof, config(clusters.target, "revived", "migration"));
+        clusters.migrate(0, "revived", "--finish");
+    }
+
+    @Test
+    void aFailedLoginNamesItsInnermostCause(@TempDir Path folder) throws Exception {
+        var login = Files.writeString(folder.resolve("login"), """
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=PLAIN
+                sasl.jaas.config=example.Missing required;
+                """);
+        assertSays("No LoginModule found", clusters.migrate(1, "any", "--from-config", login.toString()));
+    }
+}

@@ -1,0 +1,129 @@
+package io.weirlog.cli.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weirlog.client.DiskDescription;
+import io.weirlog.client.TopicConfig;
+import io.weirlog.common.BrokerId;
+import io.weirlog.kafka.migrate.SourceTopic;
+import io.weirlog.metadata.core.ConfigRules;
+import io.weirlog.metadata.core.MetadataLimits;
+import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.v1.TopicArchiveStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Tests the decisions of a migration that need no cluster.
+class MigrationRulesTest {
+    private static final ProgressListener RUNNING = new ProgressListener() {
+        @Override
+        public void advanced(long offsets) {}
+
+        @Override
+        public boolean isStopped() {
+            return false;
+        }
+    };
+
+    @Test
+    void aProofIsAValidConfigFromLevelFourOn() {
+        var proof = Proof.begun("id")
+                .withConfigs(Map.of("retention.ms", "-1"), Set.of("durability"))
+                .upTo(Collections.nCopies(MetadataLimits.PARTITIONS_PER_TOPIC_MAX, Long.MAX_VALUE))
+                .finishedAt(Instant.EPOCH, false)
+                .withReaders(Set.of("", "M\u00fcller \"\n", "g".repeat(32_000)));
+        assertEquals(Optional.of(proof), Proof.parse(proof.text()));
+        var configs = Map.of(TopicConfigs.MIGRATION, proof.text());
+        assertEquals(List.of(), ConfigRules.strictProblems(configs, 1, 4));
+        assertEquals(List.of("unknown config \"migration\""), ConfigRules.strictProblems(configs, 1, 3));
+
+        var crowded = proof.withReaders(Set.of("g".repeat(40_000)));
+        assertEquals(Optional.empty(), Proof.parse(crowded.text()).orElseThrow().readers());
+        for (var text : List.of("", "[", "{}", proof.text().replace("\"id\"", "null"))) {
+            assertEquals(Optional.empty(), Proof.parse(text));
+        }
+    }
+
+    private static Map<String, String> changesWithoutProof(String key, String inKafka, String inCopy)
+            throws MigrationFailed {
+        var original = new SourceTopic("t", "id", 1, Map.of(key, inKafka), Map.of(), List.of(), Map.of());
+        return new CopyConfigs(original, Map.of(), 3, 1, false, _ -> {})
+                .ofCopy(List.of(new TopicConfig(key, inCopy, true)), Optional.empty())
+                .changes();
+    }
+
+    @Test
+    void withoutAProofTheConfigThatKeepsMoreRecordsWins() throws MigrationFailed {
+        assertEquals(Map.of("retention.ms", "-1"), changesWithoutProof("retention.ms", "-1", "1000"));
+        assertEquals(Map.of(), changesWithoutProof("retention.ms", "1000", "-1"));
+        assertEquals(Map.of(), changesWithoutProof("segment.ms", "2000", "1000"));
+        assertEquals(Map.of(), changesWithoutProof("cleanup.policy", "compact,delete", "compact"));
+        assertThrows(MigrationFailed.class, () -> changesWithoutProof("cleanup.policy", "compact", "delete"));
+    }
+
+    @Test
+    void everySurplusKeyIsFoundInExactlyOnePass() {
+        for (long surplus = 0; surplus < 40; surplus++) {
+            var keys = new SurplusKeys(8);
+            var found = new ArrayList<Long>();
+            int passes = 0;
+            do {
+                passes++;
+                for (byte key = 0; key < 40; key++) {
+                    keys.put(new byte[] {key}, key);
+                }
+                for (byte key = 0; key < 40; key++) {
+                    keys.remove(key == surplus ? null : new byte[] {key});
+                }
+                keys.lastOffset().ifPresent(found::add);
+            } while (keys.nextPass());
+            assertEquals(List.of(surplus), found);
+            assertTrue(passes >= 5);
+        }
+    }
+
+    @Test
+    void aTieredCopyWaitsWhileItsUploadsAdvance() throws MigrationFailed {
+        var status = TopicArchiveStatus.newBuilder().setTopic("t").setLagBytes(UploadBacklog.BYTES_MAX + 500);
+        var backlog =
+                new UploadBacklog(() -> List.of(status.build()), () -> status.setLagBytes(status.getLagBytes() - 1));
+        assertTrue(backlog.isDue("t", UploadBacklog.CHECK_BYTES));
+        assertFalse(backlog.isDue("untiered", 1));
+        backlog.await(RUNNING);
+        assertEquals(UploadBacklog.BYTES_MAX, status.getLagBytes());
+    }
+
+    @Test
+    void stalledUploadsStopTheCopyOnlyIfTheyFail() throws MigrationFailed {
+        var status = TopicArchiveStatus.newBuilder()
+                .setTopic("t")
+                .setLagBytes(UploadBacklog.BYTES_MAX + 1)
+                .setProblem("the store is down");
+        var backlog = new UploadBacklog(() -> List.of(status.build()), () -> {});
+        assertTrue(backlog.isDue("t", UploadBacklog.CHECK_BYTES));
+        assertThrows(MigrationFailed.class, () -> backlog.await(RUNNING));
+        status.clearProblem();
+        backlog.await(RUNNING);
+        assertFalse(backlog.isDue("t", UploadBacklog.CHECK_BYTES));
+    }
+
+    @Test
+    void cordonedDisksOfferNoRoom() throws MigrationFailed {
+        var disks = Stream.of(false, true)
+                .map(cordoned -> new DiskDescription(
+                        new BrokerId(1), "/d", "", Optional.empty(), cordoned, false, 0, 0, 100, 200, List.of()))
+                .toList();
+        DiskForecast.requireRoom(100, disks);
+        assertThrows(MigrationFailed.class, () -> DiskForecast.requireRoom(101, disks));
+    }
+}
