@@ -119,13 +119,30 @@ class LoopTest(ModelTest):
         consumer = self.member()
         self.assertEqual([[0, 1], [2, 3]], list(map(offsets, islice(zip(consumer, consumer, strict=True), 2))))
 
+    def test_a_function_that_returns_a_result_from_its_loop_advances(self) -> None:
+        consumer = self.member()
+
+        def handle_one() -> int | None:
+            for record in consumer:
+                self.handle(record)
+                return record.offset
+            return None
+
+        for _ in range(len(self.failing) + 11):
+            with contextlib.suppress(ValueError):
+                handle_one()
+        consumer.close()
+        self.assert_all_handled_once()
+
     def test_a_break_repeats_its_record_until_a_commit(self) -> None:
         consumer = self.member()
 
         def first() -> int | None:
+            offset = None
             for record in consumer:
-                return record.offset
-            return None
+                offset = record.offset
+                break
+            return offset
 
         with self.assertLogs("weirlog", "WARNING"):
             self.assertEqual([0] * 4, [first() for _ in range(4)])

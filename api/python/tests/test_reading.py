@@ -56,6 +56,14 @@ class ReadingTest(unittest.TestCase):
         self.assertEqual(["pause", "credit", "commit", "revoked"], self.kinds())
         self.assertEqual(2, self.sent[2].commit.positions[0].next_offset)
 
+    def test_a_commit_only_warns_of_records_that_a_rebalance_took(self) -> None:
+        self.reading._auto_commit = False
+        self.reading.on_revoking(pb.Revoking(assignments=[1], deadline={"seconds": 60}))
+        self.assertEqual([], self.take())
+        with self.assertLogs("weirlog", "WARNING"):
+            self.reading.report_forfeited()
+        self.assertFalse(self.reading.forfeited)
+
     def test_a_position_in_a_truncated_log_is_not_at_the_goal(self) -> None:
         self.take()
         self.problem(0, "TRUNCATED", end_offset="1")

@@ -131,8 +131,8 @@ class ConsumerCore:
         self._check_member()
         try:
             await self._commit()
-            if self.reading.forfeited:
-                raise lost()
+            with self._lock:
+                self.reading.report_forfeited()
         except WeirlogError as error:
             self._cluster.counters.failures += 1
             if isinstance(error, PartitionLostError):

@@ -3,7 +3,8 @@
 Python tells an iterator nothing when its loop ends. The only evidence is the instruction that releases the iterator.
 `islice` releases it within the instruction that asks for the next record, so the program has finished the last one.
 After a `break` or an exception another instruction releases it, or a traceback keeps it, and the record counts as
-unfinished. This relies on CPython's reference counts.
+unfinished. A function that returns a result from its loop has done its work, like `next`. This relies on CPython's
+reference counts.
 """
 
 import contextlib
@@ -28,6 +29,11 @@ class _Place(NamedTuple):
         """Excludes generators, whose loops can be abandoned without being left."""
         suspends = self.code.co_flags & (inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR)
         return not suspends and dis.opname[self.code.co_code[self.instruction]] in operations
+
+    def returns_result(self) -> bool:
+        """Recognizes `return result` in a loop, which moves the iterator above the result and then drops it."""
+        before = dis.opname[self.code.co_code[self.instruction - 2]]
+        return before == "SWAP" and self.is_statement("POP_TOP", "POP_ITER")
 
 
 def _caller(frame: FrameType | None) -> _Place | None:
@@ -80,7 +86,8 @@ class Loop:
                 self.span.callback(self.tracing.start_process(record, group).end)
 
     def release(self, frame: FrameType | None) -> None:
-        self._finished = self._asked is not None and _caller(frame) == self._asked
+        if self._asked and (place := _caller(frame)):
+            self._finished = place == self._asked or (place.code is self._asked.code and place.returns_result())
         self.span.close()
 
     def _was_left(self) -> bool:

@@ -10,6 +10,7 @@ from ._proto import common_pb2
 from ._proto import consumer_pb2 as pb
 from ._records import Record
 from ._routes import Routes
+from ._runtime import log
 from ._subscription import Subscription
 
 Offsets = dict[Cursor, Mark]
@@ -34,8 +35,8 @@ class Reading:
         self.broker_id = 0
         # Whether `next_change` may have something to report.
         self.changed = False
-        # The program has got records whose partition went uncommitted, and no commit has reported that yet.
-        self.forfeited = False
+        # The kinds of changes that took partitions with uncommitted records, until a commit has reported that.
+        self.forfeited: set[str] = set()
         self._subscription = subscription
         self._auto_commit = subscription.commits_automatically
         self._ids = itertools.count(1)
@@ -68,7 +69,7 @@ class Reading:
             self.complete(change)
         records = self.prefetch.take(limit) if self.has_records else []
         if records and self._auto_commit:
-            self.forfeited = False  # Such a program expects repetitions, and may call `commit` only hours later.
+            self.forfeited.clear()  # Such a program expects repetitions, and may call `commit` only hours later.
         return records
 
     def complete(self, change: Change) -> None:
@@ -76,8 +77,9 @@ class Reading:
         if change.kind == "on_assigned":
             self._unannounced = []
             return
-        if change.kind == "on_lost" or not self._auto_commit:
-            self.forfeited |= any(cursor.has_uncommitted_records for cursor in change.cursors)
+        commits = change.kind == "on_revoked" and self._auto_commit
+        if not commits and any(cursor.has_uncommitted_records for cursor in change.cursors):
+            self.forfeited.add(change.kind)
         if change.kind == "on_revoked":
             self.commit_done()
             self._release(change.cursors)
@@ -92,8 +94,16 @@ class Reading:
             raise lost()
         return offsets
 
+    def report_forfeited(self) -> None:
+        """Raises after a loss. A rebalance is routine, so it must not end a program that commits now and then."""
+        if "on_lost" in self.forfeited:
+            raise lost()
+        if self.forfeited:
+            log.warning("a rebalance took partitions before their records were committed: commit in on_revoked")
+            self.forfeited.clear()
+
     def on_loss_reported(self) -> None:
-        self.forfeited = False
+        self.forfeited.clear()
         for cursor in self.visible:
             if cursor.number is None:
                 cursor.returned = 0
