@@ -7,38 +7,58 @@ import io.weirlog.log.store.ObjectStore;
 import io.weirlog.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /// Recognises the candidates of a rebuild that were stored but never committed, and whose content is wrong.
 final class AbandonedUploads {
     private AbandonedUploads() {}
 
     /// Drops the objects with records that an unclean election has discarded. Two logs are equal up to an offset if
-    /// they have the same epoch there, so an object's last batch decides.
+    /// they have the same epoch there, so an object's last batch decides. An object that may be
+    /// abandoned is also dropped if that batch cannot be read.
     ///
     /// @param epochs returns the epoch of a committed offset, if that is known
+    /// @param epochMax the epoch of the head's last record
     static List<ObjectSearch.Candidate> withoutDiverged(
             ObjectStore store,
             List<ObjectSearch.Candidate> candidates,
             OffsetRange lost,
-            Function<Offset, Optional<LeaderEpoch>> epochs)
+            Function<Offset, Optional<LeaderEpoch>> epochs,
+            Optional<LeaderEpoch> epochMax)
             throws IOException {
+        var ascending = new ArrayList<>(candidates);
+        ascending.sort(Comparator.comparing(one -> one.object().end()));
         var kept = new ArrayList<ObjectSearch.Candidate>();
-        for (var one : candidates) {
-            var last = one.object().end().plus(-1);
-            var expected = epochs.apply(last).filter(_ -> !one.wasCommitted() && lost.contains(last));
-            if (expected.isEmpty()
-                    || !Loss.attempt(() -> endsInOtherEpoch(store, one.object(), expected.get()))
-                            .orElse(false)) {
+        var continued = new HashSet<Offset>();
+        for (var one : ascending.reversed()) {
+            var object = one.object();
+            var last = object.end().plus(-1);
+            if (object.isGap() || !lost.contains(last)) {
                 kept.add(one);
+                continue;
+            }
+            var expected = epochs.apply(last);
+            boolean needsProof = expected.isPresent() && !one.wasCommitted();
+            IntPredicate isOther = epoch -> expected.map(known -> epoch != known.value())
+                    .or(() -> epochMax.map(max -> epoch > max.value()))
+                    .orElse(false);
+            // An object that no other continues may have been committed to a former archive in this folder.
+            if ((!needsProof && continued.contains(object.end()))
+                    || !Loss.attempt(() -> endsInOtherEpoch(store, object, isOther))
+                            .orElse(needsProof)) {
+                kept.add(one);
+                continued.add(object.start());
             }
         }
-        return kept;
+        return kept.reversed();
     }
 
-    private static boolean endsInOtherEpoch(ObjectStore store, ArchivedObject object, LeaderEpoch expected)
+    private static boolean endsInOtherEpoch(ObjectStore store, ArchivedObject object, IntPredicate isOther)
             throws IOException {
         var reader = ObjectReader.open(store, object);
         if (reader.footer().blocks().isEmpty()) {
@@ -50,7 +70,7 @@ final class AbandonedUploads {
 
             @Override
             protected void end(RecordBatch header, int position) {
-                differs = header.lastOffset() + 1 == object.end().value() && header.leaderEpoch() != expected.value();
+                differs = header.lastOffset() + 1 == object.end().value() && isOther.test(header.leaderEpoch());
             }
         };
         reader.copy(block, batches::accept);

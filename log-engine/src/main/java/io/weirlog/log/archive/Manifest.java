@@ -226,9 +226,16 @@ public record Manifest(List<Page> pages, List<Entry> entries, List<EpochStart> e
         return entries.stream().mapToLong(entry -> entry.object().sizeBytes()).sum();
     }
 
-    /// Returns this manifest without the pages, entries and epochs that end at or before `start`.
+    /// Returns this manifest without the pages and entries that end at or before `start`. It keeps the epochs of all
+    /// listed objects, because a head that is derived from the manifest alone begins with the first one.
     public Manifest from(Offset start) {
-        var first = epochAt(start);
+        var first = epochAt(Stream.concat(
+                        pages.stream().map(Page::offsets),
+                        entries.stream().map(entry -> entry.object().offsets()))
+                .filter(offsets -> offsets.contains(start))
+                .findFirst()
+                .map(OffsetRange::from)
+                .orElse(start));
         return new Manifest(
                 pages.stream().filter(page -> page.end().isAfter(start)).toList(),
                 entries.stream()

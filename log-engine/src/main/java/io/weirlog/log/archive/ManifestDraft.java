@@ -36,6 +36,7 @@ public final class ManifestDraft {
     private final List<Loss> holes = new ArrayList<>();
     private final Set<Manifest.Entry> contested = new LinkedHashSet<>();
 
+    private final Set<Manifest.Entry> unproven = new LinkedHashSet<>();
     private final List<ArchivedObject> withoutEpochs = new ArrayList<>();
 
     private ManifestDraft(ManifestRebuild rebuild) {
@@ -100,6 +101,11 @@ public final class ManifestDraft {
         chain.entries().forEach(this::add);
         holes.addAll(chain.holes());
         contested.addAll(chain.contested());
+        if (rebuild.pageOf(lost)
+                .filter(page -> ObjectSearch.hasDigestOf(page, chain.entries()))
+                .isEmpty()) {
+            chain.entries().stream().filter(entry -> !entry.object().isGap()).forEach(unproven::add);
+        }
         if (lacksEpochs) {
             var objects = chain.entries().stream().map(Manifest.Entry::object).toList();
             withoutEpochs.addAll(new EpochSearch(store, objects, this::addEpoch).run());
@@ -138,6 +144,18 @@ public final class ManifestDraft {
                 .map(object -> Loss.from(
                         start(), object.key(), object.offsets(), "the object " + object.key() + " cannot be read"))
                 .toList();
+    }
+
+    /// Makes [#write] copy the newest rebuilt objects that no digest proves, as many as a page holds. A sweep may
+    /// be deleting them, while the store hides every trace of the objects that the head really names.
+    /// Damaged ones become [#unread].
+    public void distrustRebuilt() throws IOException {
+        List.copyOf(unproven).reversed().stream().limit(Manifest.PAGE_ENTRIES).forEach(contested::add);
+        for (var entry : contested) {
+            if (!withoutEpochs.contains(entry.object())) {
+                withoutEpochs.addAll(new EpochSearch(store, List.of(entry.object()), _ -> {}).run());
+            }
+        }
     }
 
     /// Returns all objects and gaps, in order.
@@ -224,6 +242,7 @@ public final class ManifestDraft {
                 .toList();
         removed.forEach(entry -> entries.remove(entry.object().end()));
         removed.forEach(contested::remove);
+        removed.forEach(unproven::remove);
         removed.forEach(entry -> withoutEpochs.remove(entry.object()));
         return removed;
     }

@@ -21,7 +21,8 @@ import java.util.function.Function;
 public record ManifestPrefix(ObjectStore store, Function<ArchiveKey.Kind, String> newKey) {
     /// Returns the key of the new manifest.
     ///
-    /// @param end the base offset of a batch, after the head's start
+    /// @param end after the head's start
+    /// @throws DamagedObjectException also if `end` lies within a batch of records
     public String write(ArchiveHead head, Offset end) throws IOException {
         var source = Manifest.Source.of(store);
         var whole = source.read(head).from(head.start());
@@ -82,8 +83,10 @@ public record ManifestPrefix(ObjectStore store, Function<ArchiveKey.Kind, String
         try (var writer = new ObjectWriter(block.start(), ObjectWriter.BLOCK_BYTES)) {
             while (bytes.hasRemaining()) {
                 var batch = RecordBatch.parse(bytes);
-                if (batch.baseOffset() < end.value()) {
+                if (batch.nextOffset() <= end.value()) {
                     writer.append(LogSlice.ofCopy(batch.slice(), new Offset(batch.baseOffset()), end));
+                } else if (batch.baseOffset() < end.value() && batch.recordCount() > 0) {
+                    throw new DamagedObjectException(reader.key(), "no batch begins at offset " + end);
                 }
                 bytes.position(bytes.position() + batch.sizeBytes());
             }

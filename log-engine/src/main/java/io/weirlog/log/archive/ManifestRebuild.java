@@ -32,6 +32,12 @@ record ManifestRebuild(
             var fuller = chain(AbandonedUploads.withoutCoveringGaps(candidates), lost);
             chain = fuller.sizeBytes() == sizeBytes ? fuller : chain;
         }
+        if (isSizeExact(lost)
+                && chain.sizeBytes() != sizeBytes
+                && (compacted || !chain.holes().isEmpty())) {
+            var fitting = chain(SizeSearch.find(candidates, lost.offsets(), sizeBytes, compacted), lost);
+            chain = fitting.holes().isEmpty() ? fitting : chain;
+        }
         if (!chain.holes().isEmpty()) {
             chain = widened(search, Set.copyOf(candidates), lost).orElse(chain);
         } else if (compacted && isSizeExact(lost) && chain.sizeBytes() != sizeBytes) {
@@ -74,7 +80,8 @@ record ManifestRebuild(
                 lost.offsets(),
                 offset -> epochAt(offset)
                         .or(() -> search.committedEpochAt(offset).filter(_ -> !compacted))
-                        .or(() -> provenance.epochs().apply(offset)));
+                        .or(() -> provenance.epochs().apply(offset)),
+                head.lastEpoch());
     }
 
     private Optional<LeaderEpoch> epochAt(Offset offset) {

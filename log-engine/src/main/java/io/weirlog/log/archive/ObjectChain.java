@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 record ObjectChain(List<Manifest.Entry> entries, List<Loss> holes, List<Manifest.Entry> contested) {
     private static final String AMBIGUOUS = "the objects with these offsets contradict each other";
 
-    private static final Comparator<ObjectSearch.Candidate> RANK = Comparator.comparing(ObjectSearch.Candidate::isOwn)
+    static final Comparator<ObjectSearch.Candidate> RANK = Comparator.comparing(ObjectSearch.Candidate::isOwn)
             .thenComparingLong(ObjectSearch.Candidate::version)
             .thenComparing(ObjectSearch.Candidate::wasCommitted);
 

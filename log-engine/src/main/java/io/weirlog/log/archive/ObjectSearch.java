@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Collects the objects that a lost manifest or page may have listed. Other manifests and pages describe most of them,
@@ -75,13 +76,18 @@ final class ObjectSearch {
         return List.copyOf(found.values());
     }
 
-    /// Returns the entries in whose place the lost manifest may have listed an object that cannot be found now, such
+    /// Returns the entries in whose place the lost manifest may have listed an object that cannot be used now, such
     /// as that of a repair or of another attempt. A sweep may be deleting them.
     List<Manifest.Entry> mayBeReplaced(List<Manifest.Entry> entries) {
+        var chosen = entries.stream().map(entry -> entry.object().key()).collect(Collectors.toSet());
         var absent = described.values().stream()
                 .map(Manifest.Entry::object)
                 .filter(object -> mayBeListed(object.key()) && !found.containsKey(object.key()))
                 .toList();
+        var passedOver = found.values().stream()
+                .filter(one -> mayBeListed(one.object().key())
+                        && !chosen.contains(one.object().key()))
+                .collect(Collectors.toMap(one -> one.object().end(), Candidate::version, Math::max));
         var differing = unreadablePages.values().stream()
                 .filter(page -> mayBeListed(page.key()) && !hasDigestOf(page, entries))
                 .toList();
@@ -91,6 +97,9 @@ final class ObjectSearch {
                 .filter(entry -> absent.stream().anyMatch(other -> mayReplace(other, entry.object()))
                         || (mayBeAbandoned(entry.object())
                                 && repeated.contains(version(entry.object().key())))
+                        || (!entry.object().isGap()
+                                && passedOver.getOrDefault(entry.object().end(), 0L)
+                                        > version(entry.object().key()))
                         || differing.stream().anyMatch(page -> mayListOther(page, entry.object()))
                         || undescribed.stream().anyMatch(other -> mayBeTwin(other, entry.object(), isGapless)))
                 .toList();
@@ -125,7 +134,7 @@ final class ObjectSearch {
         return key.startsWith(folder) && version(key) <= versionMax;
     }
 
-    private static boolean hasDigestOf(Manifest.Page page, List<Manifest.Entry> entries) {
+    static boolean hasDigestOf(Manifest.Page page, List<Manifest.Entry> entries) {
         long digest = entries.stream()
                 .map(Manifest.Entry::object)
                 .filter(object -> object.offsets().overlaps(page.offsets()))

@@ -204,4 +204,43 @@ class ManifestDraftTest {
         archive.objects.set(1, ArchivedObject.gap(OffsetRange.of(1, 2)));
         assertEquals(archive.objects, written(draft));
     }
+
+    @Test
+    void anUploadWhoseEpochCannotBeReadFillsNoHole() throws Exception {
+        archive.epochShift = -1;
+        var discarded = archive.put(7, "w");
+        var garbled = store.readAll(discarded.key(), 1 << 20).clone();
+        garbled[30] ^= 1;
+        store.objects().put(discarded.key(), garbled);
+        store.delete(archive.objects.getLast().key());
+        assertEquals(List.of(OffsetRange.of(7, 8)), holes(open(archive.commitAndLoseManifest())));
+    }
+
+    /// A manifest lists the object if it was part of an archive that has been switched off since.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anObjectOfALaterEpochThanTheHeadFillsNoHole(boolean isListed) throws Exception {
+        var head = archive.commitAndLoseManifest();
+        archive.epochShift = 1;
+        archive.version = 0;
+        var former = new Manifest(List.of(), List.of(new Manifest.Entry(archive.put(6, "w"), 0)), List.of());
+        archive.version++;
+        if (isListed) {
+            store.objects().put(archive.newKey(ArchiveKey.Kind.MANIFEST), ManifestCodec.encode(former));
+        }
+        store.delete(archive.objects.get(6).key());
+        store.delete(archive.objects.get(7).key());
+        assertEquals(List.of(OffsetRange.of(6, 8)), holes(open(head)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 7, 8})
+    void aFailedRenewalOfABackupCostsNoRecord(int reached) throws Exception {
+        var _ = archive.put(0, 2, "");
+        var _ = archive.put(2, reached, "");
+        assertEquals(
+                archive.objects,
+                ManifestDraft.open(store, archive.commitAndLoseManifest(), true, 0)
+                        .objects());
+    }
 }

@@ -2,6 +2,7 @@ package io.weirlog.log.archive;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weirlog.common.Offset;
 import java.util.List;
@@ -29,5 +30,15 @@ class ManifestPrefixTest {
             }
             assertEquals(offset, from);
         }
+    }
+
+    @Test
+    void noPrefixEndsWithinABatch() throws Exception {
+        var archive = new StoredArchive(1, 3);
+        archive.batchRecords = 2;
+        archive.manifest = archive.manifest.plus(new Manifest.Entry(archive.put(1, 5, "v"), 0), List.of());
+        var head = archive.commit();
+        var prefix = new ManifestPrefix(archive.store, archive::newKey);
+        assertThrows(DamagedObjectException.class, () -> prefix.write(head, new Offset(4)));
     }
 }

@@ -84,4 +84,11 @@ class ManifestTest {
         var other = source.read(manifest.pages().getLast().key());
         assertThrows(DamagedObjectException.class, () -> first.entries(_ -> other));
     }
+
+    @Test
+    void theExpiredObjectsOfAListedPageKeepTheirEpochs() throws Exception {
+        var manifest = new StoredArchive(10, 5).manifest;
+        assertEquals(
+                manifest.epochs().subList(1, 4), manifest.from(new Offset(9)).epochs());
+    }
 }

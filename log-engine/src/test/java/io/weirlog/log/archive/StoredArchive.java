@@ -23,6 +23,10 @@ final class StoredArchive {
     Manifest manifest = Manifest.EMPTY;
     String folder = "c/topics/t/0/";
     long version = 1;
+    /// Is added to the epochs of new batches, which then belong to another log.
+    int epochShift;
+
+    int batchRecords = 1;
 
     private final Random random = new Random(1);
 
@@ -53,7 +57,7 @@ final class StoredArchive {
     /// Each block has two batches.
     ArchivedObject put(int from, int to, String value) throws Exception {
         try (var writer = new ObjectWriter(new Offset(from), 100)) {
-            for (int offset = from; offset < to; offset++) {
+            for (int offset = from; offset < to; offset += batchRecords) {
                 writer.append(batch(offset, value));
             }
             var object = writer.finish(new Offset(to), List.of()).describe(newKey(ArchiveKey.Kind.RECORDS));
@@ -62,14 +66,16 @@ final class StoredArchive {
         }
     }
 
-    private static LogSlice batch(int offset, String value) {
+    private LogSlice batch(int offset, String value) {
         var builder = new RecordBatchBuilder(Compression.NONE, 100);
-        builder.append(offset, null, value.getBytes(StandardCharsets.UTF_8), List.of());
+        for (int i = 0; i < batchRecords; i++) {
+            builder.append(offset, null, value.getBytes(StandardCharsets.UTF_8), List.of());
+        }
         var bytes = builder.build();
         RecordBatch.stampBaseOffset(bytes, bytes.position(), offset);
-        RecordBatch.stampLeaderEpoch(bytes, bytes.position(), epochAt(offset).value());
+        RecordBatch.stampLeaderEpoch(bytes, bytes.position(), epochAt(offset).value() + epochShift);
         var start = new Offset(offset);
-        return LogSlice.ofCopy(bytes, start, start.plus(1));
+        return LogSlice.ofCopy(bytes, start, start.plus(batchRecords));
     }
 
     String newKey(ArchiveKey.Kind kind) {

@@ -10,8 +10,10 @@ import io.weirlog.metadata.command.ArchiveRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.RequestId;
 import io.weirlog.metadata.core.TopicConfigs;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.DeletedArchive;
 import io.weirlog.metadata.image.TopicImage;
+import io.weirlog.server.store.OwnerNotes;
 import io.weirlog.server.store.UseMarks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +62,8 @@ public final class ArchiveSweeper {
         var current = image.get();
         if (!floor.archivePrefix().equals(current.archivePrefix())
                 || floor.index() > current.index()
-                || current.isRecovering()) {
+                || current.isRecovering()
+                || awaitsBrokers(floor, current)) {
             return 0;
         }
         forgetDeletedTopics(floor, current);
@@ -77,6 +80,21 @@ public final class ArchiveSweeper {
             throw sweep.firstFailure;
         }
         return sweep.deleted;
+    }
+
+    /// A lost history's uploads look abandoned until a broker reports that history, and they may be the only copy.
+    private boolean awaitsBrokers(MetadataImage floor, MetadataImage current) throws IOException {
+        if (current.archivePrefix().isEmpty() || current.brokers().stream().noneMatch(BrokerImage::fenced)) {
+            return false;
+        }
+        var absent =
+                OwnerNotes.read(store, current.archivePrefix().orElseThrow()).absentSinceEraOf(floor, current);
+        if (!absent.isEmpty()) {
+            LOG.warn(
+                    "the archive's unused objects stay, because the absent brokers {} may know newer metadata: start or unregister them",
+                    absent);
+        }
+        return !absent.isEmpty();
     }
 
     /// Removes from the metadata the topics deleted before `floor`, the oldest kept checkpoint. Their objects are swept

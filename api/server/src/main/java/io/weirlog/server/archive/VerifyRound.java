@@ -116,10 +116,10 @@ final class VerifyRound {
         }
         var draft = ManifestDraft.open(
                 ports.store(), task.head(), false, ports.clock().wallMillis(), replica.provenance(ports));
-        for (var hole : holesOf(draft)) {
-            if (!isMendable(hole) && (!task.isolates() || draft.isIsolated(hole)) && draft.postpone(hole)) {
-                leave(hole);
-            }
+        postponeLastingHoles(draft);
+        if (task.isolates() || holesOf(draft).stream().allMatch(this::isMendable)) {
+            draft.distrustRebuilt();
+            postponeLastingHoles(draft);
         }
         var holes = holesOf(draft);
         var lasting = holes.stream().filter(hole -> !isMendable(hole)).toList();
@@ -141,6 +141,14 @@ final class VerifyRound {
             leave(hole);
         }
         return changed ? Optional.of(draft.write(this::newKey)) : Optional.empty();
+    }
+
+    private void postponeLastingHoles(ManifestDraft draft) throws IOException {
+        for (var hole : holesOf(draft)) {
+            if (!isMendable(hole) && (!task.isolates() || draft.isIsolated(hole)) && draft.postpone(hole)) {
+                leave(hole);
+            }
+        }
     }
 
     private static List<Loss> holesOf(ManifestDraft draft) {

@@ -5,7 +5,6 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.Loss;
 import io.weirlog.log.archive.ManifestPrefix;
-import io.weirlog.record.MalformedBatchException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +35,7 @@ record ForkedHeads(NewerHeads search, String nextFolder) {
     private Optional<NewerHeads.Found> shorten(NewerHeads.Found found) throws IOException {
         var head = found.head();
         var known = Math.max(found.own().end().value(), head.start().value());
-        var start = logStart(found, known);
+        var start = search.logOf(found).firstOffset(known, search.commonEnd(found));
         if (start == known || start >= head.end().value()) {
             return Optional.empty();
         }
@@ -57,25 +56,6 @@ record ForkedHeads(NewerHeads search, String nextFolder) {
                 throw e;
             }
             return Optional.empty();
-        }
-    }
-
-    /// Finds the local log's start by binary search from `from`, because an offset lookup returns the archive's start.
-    private long logStart(NewerHeads.Found found, long from) throws IOException {
-        long low = from;
-        long high = search.commonEnd(found);
-        try {
-            while (low < high) {
-                long middle = low + (high - low) / 2;
-                if (search.localBatch(found, middle).isPresent()) {
-                    high = middle;
-                } else {
-                    low = middle + 1;
-                }
-            }
-            return low;
-        } catch (MalformedBatchException e) {
-            throw new IOException("the leader of topic " + found.topic() + " sent a damaged batch", e);
         }
     }
 }

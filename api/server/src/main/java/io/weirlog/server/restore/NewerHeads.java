@@ -3,7 +3,6 @@ package io.weirlog.server.restore;
 import io.weirlog.common.ArchiveHead;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.LogTier;
 import io.weirlog.log.archive.ArchiveKey;
 import io.weirlog.log.archive.DamagedObjectException;
 import io.weirlog.log.archive.Loss;
@@ -16,23 +15,10 @@ import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.MalformedBatchException;
-import io.weirlog.record.RecordBatch;
 import io.weirlog.server.Positions;
-import io.weirlog.server.ProtoTimes;
-import io.weirlog.server.ServerProblems;
-import io.weirlog.server.Uuids;
 import io.weirlog.server.archive.StoredHeads;
 import io.weirlog.server.partition.RestoredTopics;
-import io.weirlog.server.request.ProblemException;
-import io.weirlog.v1.ConsumerServiceGrpc;
-import io.weirlog.v1.ErrorReason;
-import io.weirlog.v1.FetchRequest;
-import io.weirlog.v1.Isolation;
-import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.NewerHead;
-import io.weirlog.v1.Problem;
-import io.weirlog.v1.RecordForm;
-import io.weirlog.v1.StartPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -41,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// Finds the heads that another history has reached in this cluster's folder, and compares them with the logs.
 ///
@@ -52,8 +37,6 @@ import java.util.stream.Stream;
 record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, MetadataImage other) {
     /// The number of manifests to try, because failed uploads and damage can hide the last committed one.
     private static final int CANDIDATES = 8;
-
-    private static final long FETCH_WAIT_MILLIS = 5_000;
 
     /// @param head the newer head, with the version of the head that it would replace
     /// @param earlier the fallback if the log contradicts `head`, as after an unclean election
@@ -185,7 +168,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                     + " has no leader whose log could be compared: see `weirlog explain topic " + found.topic() + "`");
         }
 
-        long start = offset(found, Positions.EARLIEST);
+        long start = logOf(found).offset(Positions.EARLIEST);
         long last = commonEnd(found) - 1;
         try {
             if (!extendsArchive(found)) {
@@ -193,8 +176,10 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
             }
             var local = last < Math.max(start, found.own().end().value())
                     ? Optional.<ByteBuffer>empty()
-                    : localBatch(found, last);
-            return local.isEmpty() || local.equals(archivedBatch(found.head(), new Offset(last)));
+                    : logOf(found).localBatch(last);
+            return local.isEmpty()
+                    ? logOf(found).mayFollow(found.head())
+                    : local.equals(archivedBatch(found.head(), new Offset(last)));
         } catch (MalformedBatchException e) {
             throw new DamagedObjectException(found.head().manifestKey().orElseThrow(), String.valueOf(e.getMessage()));
         }
@@ -202,7 +187,7 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
 
     /// Returns the end of the offsets that both the log and the head have reached.
     long commonEnd(Found found) {
-        long end = offset(found, Positions.LATEST);
+        long end = logOf(found).offset(Positions.LATEST);
         return Math.min(end, found.head().end().value());
     }
 
@@ -234,46 +219,6 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
                         .equals(source.read(earlier.manifestKey().get()).objectAt(last, source));
     }
 
-    private long offset(Found found, StartPosition position) {
-        var request = ListOffsetsRequest.newBuilder().setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
-        request.addPartitions(Positions.query(
-                found.topic(), Uuids.bytes(found.id().topicId()), found.id().partition(), position));
-        return calls.offset(request).getOffset();
-    }
-
-    /// Returns empty if the log begins later, because the other history has deleted the local copy.
-    Optional<ByteBuffer> localBatch(Found found, long offset) throws MalformedBatchException {
-        var request = FetchRequest.newBuilder()
-                .setForm(RecordForm.RECORD_FORM_BATCHES)
-                .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED)
-                .setMinBytes(1)
-                .setMaxBytes(1)
-                .setMaxWait(ProtoTimes.duration(FETCH_WAIT_MILLIS));
-        request.addPartitionsBuilder()
-                .setTopic(found.topic())
-                .setTopicId(Uuids.bytes(found.id().topicId()))
-                .setPartition(found.id().partition())
-                .setOffset(offset);
-        var fetched = calls.call(
-                        ConsumerServiceGrpc.getFetchMethod(),
-                        request.build(),
-                        response -> Stream.of(response.getPartitions(0).getProblem())
-                                .filter(problem -> !isBeforeLog(problem)))
-                .getPartitions(0);
-        var batch = batchAt(fetched.getBatches().asReadOnlyByteBuffer(), offset);
-        if (batch.isEmpty() && !isBeforeLog(fetched.getProblem())) {
-            throw new ProblemException(ServerProblems.unavailable(
-                    ErrorReason.ERROR_REASON_STORAGE_FAILED,
-                    "the leader of topic " + found.topic() + " sent no batch"));
-        }
-        return batch;
-    }
-
-    private static boolean isBeforeLog(Problem problem) {
-        return problem.getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE
-                || problem.getMessage().contains(LogTier.NEWER_HEAD_AWAITED);
-    }
-
     private Optional<ByteBuffer> archivedBatch(ArchiveHead head, Offset offset)
             throws IOException, MalformedBatchException {
         if (offset.isBefore(head.start())) {
@@ -283,24 +228,17 @@ record NewerHeads(BackupFolder folder, ClusterCalls calls, MetadataImage image, 
         var reader = ObjectReader.open(folder.store(), object.orElseThrow());
         for (var block : reader.footer().blocks()) {
             if (block.end().isAfter(offset)) {
-                return batchAt(reader.read(block), offset.value());
+                return LeaderLog.batchAt(reader.read(block), offset.value());
             }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<ByteBuffer> batchAt(ByteBuffer bytes, long offset) throws MalformedBatchException {
-        while (bytes.hasRemaining()) {
-            var batch = RecordBatch.parse(bytes);
-            if (batch.nextOffset() > offset) {
-                return Optional.of(batch.slice());
-            }
-            bytes.position(bytes.position() + batch.sizeBytes());
         }
         return Optional.empty();
     }
 
     private Manifest.Source source() {
         return Manifest.Source.of(folder.store());
+    }
+
+    LeaderLog logOf(Found found) {
+        return new LeaderLog(calls, found.topic(), found.id());
     }
 }

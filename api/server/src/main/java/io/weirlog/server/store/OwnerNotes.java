@@ -3,6 +3,7 @@ package io.weirlog.server.store;
 import io.weirlog.common.BrokerId;
 import io.weirlog.log.store.ObjectStore;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.metadata.image.History;
 import io.weirlog.metadata.image.HistoryPosition;
 import java.io.IOException;
@@ -107,6 +108,26 @@ public record OwnerNotes(List<Writer> writers, List<Successor> successors) {
                         && writers.stream()
                                 .flatMap(note -> note.position().stream())
                                 .anyMatch(later -> image.relationTo(later) == History.Relation.CONTAINED));
+    }
+
+    /// Returns the fenced brokers that have left no note since the last era of `floor` began. The metadata may have
+    /// gone back then, and only such a broker's disks may show it.
+    public List<BrokerId> absentSinceEraOf(MetadataImage floor, MetadataImage current) {
+        var eras = floor.history().eras();
+        if (eras.size() < 2) {
+            return List.of();
+        }
+        var seen = writers.stream()
+                .filter(note -> note.position()
+                        .filter(at -> at.index() > eras.getLast().afterIndex())
+                        .isPresent())
+                .map(Writer::broker)
+                .collect(Collectors.toSet());
+        return current.brokers().stream()
+                .filter(BrokerImage::fenced)
+                .map(BrokerImage::id)
+                .filter(id -> !seen.contains(id))
+                .toList();
     }
 
     /// Returns `archive.keep.ms` by registered broker. A known value outlasts the loss of its note.

@@ -16,6 +16,7 @@ import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataEvent;
 import io.weirlog.metadata.command.TopicRef;
 import io.weirlog.metadata.image.HistoryPosition;
+import io.weirlog.server.store.OwnerNotes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -224,5 +225,32 @@ class ArchiveSweeperTest {
                     ageMillis == 0,
                     scene.store.objects().containsKey(lost.manifestKey().orElseThrow()));
         }
+    }
+
+    @Test
+    void aSweepWaitsForABrokerThatMayKnowALostHistory() throws Exception {
+        var scene = UploadScene.of();
+        scene.apply(new MetadataCommand.FinalizeFeatureLevel(scene.request(), 4));
+        scene.archive("a");
+        var copy = scene.state;
+        OwnerNotes.Writer.of("own", UploadScene.BROKER, 0, scene.image().position())
+                .put(scene.store);
+        scene.archive("b");
+        var lost = scene.head();
+        scene.state = copy;
+        scene.apply(new MetadataCommand.AlterHistory(scene.request(), new HistoryRequest.BeginEra()));
+        scene.restart();
+        scene.archive("c");
+        var life = new MetadataCommand.BrokerLife(
+                UploadScene.BROKER,
+                scene.image().broker(UploadScene.BROKER).orElseThrow().epoch());
+        scene.apply(new MetadataCommand.FenceBrokers(scene.request(), List.of(life)));
+
+        assertEquals(0, scene.sweep(scene.image()));
+        assertEquals(List.of("a", "b"), scene.records(lost));
+
+        OwnerNotes.Writer.of("own", UploadScene.BROKER, 0, scene.image().position())
+                .put(scene.store);
+        assertTrue(scene.sweep(scene.image()) > 0);
     }
 }

@@ -195,4 +195,43 @@ class RepairObstaclesTest {
         assertEquals(List.of(), lostAfterAnInterval(scene));
         assertEquals(records, scene.records(scene.head()));
     }
+
+    /// Nothing in the store shows that the first repair has left an object to the sweep.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRebuildNeedsNoObjectThatAHiddenRepairHasReplaced(boolean isOtherDamaged) throws Exception {
+        var scene = archived();
+        var replaced = keyAt(scene, 1);
+        var before = Map.copyOf(scene.store.objects());
+        scene.store.delete(replaced);
+        assertEquals(List.of(), lostAfterAnInterval(scene));
+        var other = keyAt(scene, 0);
+        scene.store.objects().clear();
+        scene.store.objects().putAll(before);
+        if (isOtherDamaged) {
+            scene.store.objects().computeIfPresent(other, (_, bytes) -> new byte[bytes.length]);
+        }
+
+        assertEquals(List.of(), lostAfterAnInterval(scene));
+
+        scene.store.delete(replaced);
+        scene.assertArchived(RECORDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRebuiltPageNamesAnObjectOnlyIfItsDigestProvesIt(boolean isTwin) throws Exception {
+        var scene = archived();
+        var committed = keyAt(scene, 2);
+        var key = isTwin ? committed.replaceFirst("[0-9a-f]{16}[.]", "0".repeat(16) + ".") : committed;
+        var bytes = scene.store.readAll(committed, 1 << 20);
+        scene.store.delete(committed);
+        scene.store.objects().put(key, bytes);
+        scene.store.delete(scene.manifest(scene.head()).pages().getFirst().key());
+
+        assertEquals(List.of(), lostAfterAnInterval(scene));
+
+        assertEquals(!isTwin, key.equals(keyAt(scene, 2)));
+        scene.assertArchived(RECORDS);
+    }
 }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.client.PartitionRef;
+import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
 import io.weirlog.metadata.command.HistoryRequest;
 import io.weirlog.metadata.image.Recovery;
@@ -158,6 +159,30 @@ class LaterHistoryTest extends RivalScene {
                 return records(client, "x").isEmpty();
             });
             assertEquals(0, client.backups().resume(true, TIMEOUT).getTakenCount());
+        }
+    }
+
+    @Test
+    void aHeadThatEndsWithinTheLogsFirstBatchIsNotTaken() throws Exception {
+        archiveTen("x");
+        copy("old", "copy");
+        archiveMore(A_DAY);
+        var oneBatch = ProducerOptions.builder().linger(TIMEOUT.dividedBy(2)).build();
+        try (var node = start("copy", A_DAY);
+                var producer = node.client().producer(oneBatch)) {
+            var admin = node.client().admin();
+            awaitStopped(node, "another history");
+            for (int i = 0; i < 25; i++) {
+                var _ = producer.send(ProducerRecord.of("x", "key", "value"));
+            }
+            producer.flush(TIMEOUT);
+            admin.deleteRecords(Map.of(new PartitionRef("x", 0), 30L));
+            admin.alterTopic(
+                    "x", Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"), Set.of());
+            HistoryProposal.send(node, internalPort, HistoryRequest.Open.forNewerHeads(1, System.currentTimeMillis()));
+            admin.alterTopic("x", ONLY_IN_STORE, Set.of());
+            var result = node.client().backups().resume(true, TIMEOUT);
+            assertEquals(List.of(1, 0), List.of(result.getHeadCount(), result.getTakenCount()));
         }
     }
 
